@@ -42,7 +42,8 @@ fn check(files: &[String], procedure: DecisionProcedure) -> usize {
     let project = Project::load(&[], SourceOptions::default());
     let stencils = StencilOptions { solver: procedure, ..StencilOptions::default() };
     let session: Session<'_, Check> = Session::new(&project, CheckOptions { stencils, ..CheckOptions::default() });
-    let check = |text: &String| session.analyse(&project.view(Path::new("a.f90"), text.as_bytes())).verdicts.holding;
+    let check =
+        |text: &String| session.analyse(&project.view(Path::new("a.f90"), text.as_bytes())).verdicts.holding_count;
     let verified_count = files.iter().map(check).sum();
     assert_eq!(verified_count, files.len() * PER_FILE);
     verified_count

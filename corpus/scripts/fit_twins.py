@@ -37,7 +37,7 @@ CORPUS = Path(__file__).resolve().parents[1]
 TWINS = CORPUS.parent / "src/lint_rules/twins"
 
 CLUES = re.findall(r"^    (\w+),$", (TWINS / "clue.rs").read_text().split("CLUE_COUNT")[0], re.M)
-WARNING_POINTS = int(re.search(r"const WARNING_POINTS: i32 = (\d+)", (TWINS / "verdict.rs").read_text())[1])
+MIN_WARNING_SCORE = int(re.search(r"const MIN_WARNING_SCORE: i32 = (\d+)", (TWINS / "verdict.rs").read_text())[1])
 POINTS_PER_LOGIT = 100
 LIMITS = (1, 2, 3, 4, 8, 16, 64)
 RIDGE = 8.0
@@ -331,7 +331,7 @@ def main():
     options = arguments()
     table = fitted_table(Examples(options, "training"), options.models, options.rows)
     held_out = Examples(options, "held-out")
-    table[()] += WARNING_POINTS - threshold(held_out, held_out.best(table), WARNING_LINES)
+    table[()] += MIN_WARNING_SCORE - threshold(held_out, held_out.best(table), WARNING_LINES)
     print(format_table(table))
     print("present:", measurements(held_out, parse_table((TWINS / "weights.rs").read_text())), file=sys.stderr)
     print("new:    ", measurements(held_out, table), file=sys.stderr)

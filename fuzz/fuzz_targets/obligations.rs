@@ -7,7 +7,7 @@
 use std::path::Path;
 
 use camfort_diagnostics::Levels;
-use camfort_inputs::{DataPath, InputOptions, Inputs, check, plan_text};
+use camfort_inputs::{DataPath, InputOptions, Inputs, check_data_files, plan_text};
 use camfort_lint_rules::Family;
 use camfort_lint_rules::context::FileContext;
 use camfort_lint_rules::parallel::Parallel;
@@ -31,7 +31,7 @@ fuzz_target!(|bytes: &[u8]| {
         let view = project.view(path, bytes);
         let options = ShapeOptions {
             solver,
-            possible: true,
+            report_possible: true,
             facts: Vec::new(),
             describe_reads: None,
             rules,
@@ -47,7 +47,7 @@ fuzz_target!(|bytes: &[u8]| {
         for plan in analyse::<Inputs>(&view, InputOptions { approximate: true, ..InputOptions::default() }).plans {
             plan_text(&plan);
             let data_paths = (0..plan.files.len()).map(|file| DataPath { file, path: data_path.clone(), text: None });
-            check(&plan, &data_paths.collect::<Vec<_>>());
+            check_data_files(&plan, &data_paths.collect::<Vec<_>>());
         }
     }
 });

@@ -18,7 +18,7 @@ fuzz_target!(|bytes: &[u8]| {
         let project = Project::load(&[], SourceOptions { form, ..SourceOptions::default() });
         let view = project.view(path, bytes);
         let result = analyse::<Infer>(&view, InferOptions::default());
-        let edited = edit::apply(bytes, &result.insertions);
+        let edited = edit::apply_insertions(bytes, &result.insertions);
         assert!(edit::without_insertions(&edited, &result.insertions).as_deref() == Some(bytes));
         analyse::<Check>(&view, CheckOptions::default());
         // Make a specification wrong, to exercise the search for repair hints.

@@ -60,7 +60,7 @@ impl PathArguments {
     }
 
     /// Returns the paths, with `-` replaced by the name of standard input.
-    pub(super) fn named(&self) -> Vec<PathBuf> {
+    pub(super) fn named_paths(&self) -> Vec<PathBuf> {
         let name =
             |path: &PathBuf| if path.as_os_str() == "-" { self.stdin_name().to_path_buf() } else { path.clone() };
         self.paths.iter().map(name).collect()
@@ -81,7 +81,7 @@ pub(super) struct SourceArguments {
     pub form: Option<FormArgument>,
     /// Set the length of fixed-form lines (72, 80, 132, or `none` for no limit); `auto` uses 72, or 132 if the file
     /// does not parse with 72 [default: auto]
-    #[arg(long, value_name = "N|none|auto", value_parser = line_length)]
+    #[arg(long, value_name = "N|none|auto", value_parser = parse_line_length)]
     pub fixed_line_length: Option<FixedLineLength>,
     /// Define a preprocessor macro
     #[arg(short = 'D', value_name = "NAME[=VALUE]")]
@@ -169,7 +169,7 @@ pub(super) enum FormArgument {
 
 impl FormArgument {
     /// Converts this value of `--form` to the source form option of the prescanner.
-    pub(super) fn choice(self) -> FormChoice {
+    pub(super) fn form_choice(self) -> FormChoice {
         match self {
             FormArgument::Auto => FormChoice::Auto,
             FormArgument::Fixed => FormChoice::Fixed,
@@ -230,7 +230,7 @@ pub(super) enum Color {
 }
 
 /// Parses the value of `--fixed-line-length`. The error describes the valid values.
-pub(super) fn line_length(text: &str) -> Result<FixedLineLength, String> {
+pub(super) fn parse_line_length(text: &str) -> Result<FixedLineLength, String> {
     match text {
         "auto" => Ok(FixedLineLength::Auto),
         "none" => Ok(FixedLineLength::Unlimited),

@@ -13,13 +13,13 @@ use super::config::{MANIFEST_NAME, NO_FILE};
 /// # Errors
 ///
 /// When a compilation database can't be read or is malformed.
-pub(super) fn describe(
+pub(super) fn read_build_description(
     directories: &[PathBuf],
     database: Option<&Path>,
     roots: &SourceRoots,
 ) -> anyhow::Result<BuildDescription> {
     let working_directory = std::env::current_dir().unwrap_or_default();
-    let readable = |path: PathBuf| roots.enclose(&path).then(|| paths::below(&working_directory, &path));
+    let readable = |path: PathBuf| roots.contains(&path).then(|| paths::strip_root(&working_directory, &path));
     let mut build = BuildDescription::default();
     for directory in directories {
         if let Some(manifest) = readable(directory.join(MANIFEST_NAME)) {

@@ -27,14 +27,14 @@ impl RunCache {
     /// Opens the cache, and makes the settings log all files that are read. Returns `None` if the user has no cache
     /// directory, or if some files are preprocessed by an external command, whose inputs are unknown.
     pub(super) fn open(settings: &mut Settings) -> Option<RunCache> {
-        if settings.source.forms.special().iter().any(|files| files.expansion.is_some()) {
+        if settings.source.per_file.overrides().iter().any(|files| files.expansion.is_some()) {
             return None;
         }
         let source = &settings.source;
-        let facts: Vec<&str> = settings.facts.iter().map(|fact| fact.place.as_str()).collect();
+        let facts: Vec<&str> = settings.facts.iter().map(|fact| fact.location.as_str()).collect();
         let read_options =
             (&source.undefines, &*source.build, source.roots.projects(), source.omits_unused_declarations);
-        let scope = (settings.show(), facts, read_options);
+        let scope = (settings.to_toml(), facts, read_options);
         let cache = Arc::new(Cache::open(Cache::directory()?, &scope).ok()?);
         Some(RunCache { cache, log: InputLog::start(&mut settings.source), output_key: None })
     }
@@ -46,7 +46,7 @@ impl RunCache {
     /// # Errors
     ///
     /// If the output cannot be written.
-    pub(super) fn repeat(
+    pub(super) fn replay_or_record(
         &mut self,
         circumstances: &impl Hash,
         terminal: &mut Terminal,

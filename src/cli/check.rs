@@ -101,15 +101,15 @@ pub(super) trait FindingCommand: Sync {
     fn analyse(&self, session: &Session<'_, Self::Analysis>, view: &FileView<'_>) -> (Vec<Finding>, Self::Counts);
     /// Prepares the findings of a file for printing. The findings that were filtered out or fixed have already been
     /// removed.
-    fn present(&self, _view: &FileView<'_>, findings: Vec<Finding>) -> Vec<Finding> {
+    fn prepare_for_printing(&self, _view: &FileView<'_>, findings: Vec<Finding>) -> Vec<Finding> {
         findings
     }
     /// Returns the summary that is printed at the end of a run.
-    fn sentence(&self, summary: &Summary<Self::Counts>, output: &OutputSettings) -> String;
+    fn summary_text(&self, summary: &Summary<Self::Counts>, output: &OutputSettings) -> String;
 }
 
 /// The advice for a user who expects `check` to look for bugs in code without specifications.
-const NO_SPECIFICATIONS: &str = "\
+const NO_SPECIFICATIONS_ADVICE: &str = "\
 help: `check` only verifies stencil specifications, and found none
       `camfort-rs lint` finds bugs without them, and `camfort-rs infer --diff` proposes some";
 
@@ -126,12 +126,12 @@ impl FindingCommand for CheckOptions {
         (findings, verdicts.into())
     }
 
-    fn sentence(&self, summary: &Summary<CheckCounts>, _: &OutputSettings) -> String {
-        let sentence = summary.sentence(&summary.counts.sentence());
-        if summary.counts.checked > 0 {
+    fn summary_text(&self, summary: &Summary<CheckCounts>, _: &OutputSettings) -> String {
+        let sentence = summary.sentence(&summary.counts.summary());
+        if summary.counts.checked_count > 0 {
             return sentence;
         }
-        format!("{sentence}\n{NO_SPECIFICATIONS}")
+        format!("{sentence}\n{NO_SPECIFICATIONS_ADVICE}")
     }
 }
 
@@ -148,7 +148,7 @@ type FixedFile<'p, C> = (FileView<'p>, CheckedFile<C>);
 #[derive(Debug)]
 struct CheckTask<C> {
     mode: CheckMode,
-    extent: FixScope,
+    fix_scope: FixScope,
     checker: C,
     narrowing: NarrowingArguments,
     output_settings: OutputSettings,
@@ -177,7 +177,7 @@ impl<C: FindingCommand> CheckTask<C> {
             (false, true) => FixScope::Code,
             (false, false) => FixScope::Safe,
         };
-        Ok(CheckTask { mode, extent, checker, narrowing, output_settings })
+        Ok(CheckTask { mode, fix_scope: extent, checker, narrowing, output_settings })
     }
 
     /// Returns the findings to report for a file.
@@ -192,7 +192,7 @@ impl<C: FindingCommand> CheckTask<C> {
         let output = &self.output_settings.output;
         output.gaps.apply(&output.levels, &mut result.findings);
         filter.apply(view, &mut result.findings, |session, view| self.checker.analyse(session, view).0);
-        if self.extent == FixScope::Code && output.lowest_severity > Severity::Note {
+        if self.fix_scope == FixScope::Code && output.lowest_severity > Severity::Note {
             // The code is not changed on the strength of a note that the user does not see.
             let notes = result.findings.iter_mut().filter(|finding| finding.severity == Severity::Note);
             notes.for_each(|note| note.suggestions.clear());
@@ -219,23 +219,23 @@ impl<C: FindingCommand> CheckTask<C> {
                 Some((view, checked)) => (view, &checked.findings),
                 None => (view, &result.findings),
             };
-            let changes = FileFixes::new(self.extent, view, findings, &check);
-            outcome.summary.other_fixes = changes.others;
+            let changes = FileFixes::new(self.fix_scope, view, findings, &check);
+            outcome.summary.other_fixes = changes.out_of_scope_fixes;
             if changes.lines.is_empty() {
                 break;
             }
             let fixed_view = session.project().view(path, changes.applied_to(view)?);
             let after = self.analyse(session, &fixed_view, filter);
-            changes.verify_progress(self.extent, &fixed_view, &after.findings, &check)?;
+            changes.verify_progress(self.fix_scope, &fixed_view, &after.findings, &check)?;
             changed_lines += changes.lines.len();
             latest = Some((fixed_view, after));
-            if !changes.has_deferred {
+            if !changes.has_deferred_repairs {
                 break;
             }
         }
         let Some((fixed_view, after)) = latest else {
             if edit == FixDestination::Filter {
-                outcome.data = bytes.to_vec();
+                outcome.diff_or_text = bytes.to_vec();
             }
             return Ok(None);
         };
@@ -249,10 +249,10 @@ impl<C: FindingCommand> CheckTask<C> {
             outcome.notes.push(format!("{}: {}", path.display(), counted(changed_lines, "change")));
         }
         match edit {
-            FixDestination::Filter => outcome.data = fixed,
-            FixDestination::Diff => outcome.data = edit::unified_diff(path, bytes, &fixed),
-            FixDestination::InPlace if self.output_settings.output.format.is_for_people() => {
-                outcome.data = edit::unified_diff(path, bytes, &fixed);
+            FixDestination::Filter => outcome.diff_or_text = fixed,
+            FixDestination::Diff => outcome.diff_or_text = edit::unified_diff(path, bytes, &fixed),
+            FixDestination::InPlace if self.output_settings.output.format.is_human_readable() => {
+                outcome.diff_or_text = edit::unified_diff(path, bytes, &fixed);
             }
             FixDestination::InPlace => {}
         }
@@ -268,7 +268,7 @@ impl<C: FindingCommand> Task for CheckTask<C> {
         self.checker.options()
     }
 
-    fn act(
+    fn process_file(
         &self,
         session: &Session<'_, C::Analysis>,
         view: &FileView<'_>,
@@ -287,8 +287,8 @@ impl<C: FindingCommand> Task for CheckTask<C> {
         let view = fixed_view.as_ref().unwrap_or(view);
         let CheckedFile { findings, counts } = remaining.unwrap_or(result);
         outcome.summary.add(&Summary::new(view, counts));
-        let findings = self.checker.present(view, findings);
-        let report = Report::of_findings(view.path(), Some(view.all_texts()), findings);
+        let findings = self.checker.prepare_for_printing(view, findings);
+        let report = Report::from_findings(view.path(), Some(view.all_texts()), findings);
         outcome.report = self.output_settings.output.render(report);
         outcome
     }
@@ -301,12 +301,12 @@ impl<C: FindingCommand> Task for CheckTask<C> {
         &self.output_settings
     }
 
-    fn closing(&self, summary: &Summary<C::Counts>, failed: bool) -> String {
+    fn closing_text(&self, summary: &Summary<C::Counts>, failed: bool) -> String {
         let files = counted(summary.changed_files, "file");
         let edit_line = match self.mode {
             CheckMode::Report | CheckMode::Edit(FixDestination::Filter) => String::new(),
             CheckMode::Edit(_) if summary.changed_files == 0 && failed => String::new(),
-            CheckMode::Edit(_) if summary.changed_files == 0 && self.extent == FixScope::Safe => {
+            CheckMode::Edit(_) if summary.changed_files == 0 && self.fix_scope == FixScope::Safe => {
                 "nothing to fix safely in comments; --fix-code also corrects the code".to_owned()
             }
             CheckMode::Edit(_) if summary.changed_files == 0 => "nothing to fix".to_owned(),
@@ -320,7 +320,7 @@ impl<C: FindingCommand> Task for CheckTask<C> {
                 counted(count, "finding")
             ),
         };
-        let mut lines = vec![self.checker.sentence(summary, &self.output_settings), fix_specs_hint, edit_line];
+        let mut lines = vec![self.checker.summary_text(summary, &self.output_settings), fix_specs_hint, edit_line];
         lines.retain(|line| !line.is_empty());
         lines.join("\n")
     }
@@ -338,9 +338,12 @@ pub(super) fn run_checker<C: FindingCommand>(
     terminal: &mut Terminal,
 ) -> anyhow::Result<Exit> {
     let CheckArguments { paths, source, output_options, require, narrowing, .. } = arguments;
-    let flags =
-        Flags { require: *require, baseline: narrowing.baseline.clone(), ..run::flags(paths, source, output_options) };
-    let settings = run::settings(flags, paths, source)?;
+    let flags = Flags {
+        require: *require,
+        baseline: narrowing.baseline.clone(),
+        ..run::common_flags(paths, source, output_options)
+    };
+    let settings = run::load_settings(flags, paths, source)?;
     let plan = CheckTask::new(checker(&settings), arguments, &settings)?;
     run::run(&plan, settings, paths, output_options, false, terminal)
 }

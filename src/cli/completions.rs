@@ -8,7 +8,7 @@ use super::terminal::Terminal;
 /// Prints the completion script.
 pub(super) fn run(arguments: &CompletionsArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let mut script = Vec::new();
-    clap_complete::generate(arguments.shell, &mut help::definition(), "camfort-rs", &mut script);
+    clap_complete::generate(arguments.shell, &mut help::command_definition(), "camfort-rs", &mut script);
     terminal.print(&script)?;
     Ok(Exit::Clean)
 }

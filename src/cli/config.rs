@@ -1,7 +1,7 @@
 //! The configuration file: `camfort.toml`, or the table `[extra.camfort]` of an `fpm.toml`. See
 //! docs/reference/configuration.md.
 //!
-//! [`find`] locates the one file that configures a run, and parses it into a [`Config`] with the position of each
+//! [`find_config`] locates the one file that configures a run, and parses it into a [`Config`] with the position of each
 //! value. [`super::settings`] combines it with the command line.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -25,7 +25,7 @@ use super::config_values::{EnumValue, LineLength, Located, RuleUrl, list};
 use crate::RULES;
 
 /// The name of a configuration file.
-const OWN_NAME: &str = "camfort.toml";
+const CONFIG_FILE_NAME: &str = "camfort.toml";
 /// The manifest of the Fortran package manager, which has a section for other tools.
 pub(super) const MANIFEST_NAME: &str = "fpm.toml";
 /// The value that turns off a setting that names a file.
@@ -186,25 +186,25 @@ pub(super) struct ConfigFile {
     texts: SourceTexts,
     /// The settings that were passed to `--config` as `key = value`. Each has an offset beyond the end of the file, so
     /// that a span can identify it.
-    typed: Vec<(usize, String)>,
+    inline_settings: Vec<(usize, String)>,
 }
 
 impl ConfigFile {
     /// Returns whether the setting at `span` comes from the user (the command line or a file passed to `--config`), and
     /// not from a file that was found by searching.
-    pub(super) fn is_choice(&self, span: &Range<usize>) -> bool {
-        self.is_named || self.typed_at(span).is_some()
+    pub(super) fn is_from_user(&self, span: &Range<usize>) -> bool {
+        self.is_named || self.inline_setting_at(span).is_some()
     }
 
     /// Returns the command-line setting that contains a span.
-    fn typed_at(&self, span: &Range<usize>) -> Option<&str> {
-        let typed = self.typed.iter().rev().find(|(start, _)| *start <= span.start);
+    fn inline_setting_at(&self, span: &Range<usize>) -> Option<&str> {
+        let typed = self.inline_settings.iter().rev().find(|(start, _)| *start <= span.start);
         typed.map(|(_, text)| text.as_str())
     }
 
     /// Formats the location of a setting: `camfort.toml:3`.
-    pub(super) fn place(&self, span: &Range<usize>) -> String {
-        if self.typed_at(span).is_some() {
+    pub(super) fn location_text(&self, span: &Range<usize>) -> String {
+        if self.inline_setting_at(span).is_some() {
             return "command line".to_owned();
         }
         let file = self.texts.root();
@@ -213,20 +213,20 @@ impl ConfigFile {
 
     /// Builds an error at a span.
     pub(super) fn error(&self, span: &Range<usize>, message: &str) -> anyhow::Error {
-        match self.typed_at(span) {
+        match self.inline_setting_at(span) {
             Some(typed) => anyhow!("--config '{typed}': {message}"),
             None => error_at(&self.texts, Some(span.clone()), message),
         }
     }
 
     /// Adds a setting from the command line, which takes precedence.
-    fn with_typed(mut self, setting: &str) -> anyhow::Result<Self> {
-        let last = self.typed.last().map(|(start, text)| start + text.len());
+    fn with_inline_setting(mut self, setting: &str) -> anyhow::Result<Self> {
+        let last = self.inline_settings.last().map(|(start, text)| start + text.len());
         let start = last.unwrap_or(self.texts.root().bytes.len()) + 1;
-        self.typed.push((start, setting.to_owned()));
+        self.inline_settings.push((start, setting.to_owned()));
         // Pad the text so that its spans come after those of the file.
         let text = format!("{}{setting}", " ".repeat(start));
-        let convert_error = |error: toml::de::Error| self.error(&(start..start), &message_of(&error));
+        let convert_error = |error: toml::de::Error| self.error(&(start..start), &one_line_message(&error));
         let root = DeTable::parse(&text).map_err(convert_error)?;
         if let Some(UnknownKey { span, message }) = first_unknown_key(root.get_ref()) {
             return Err(self.error(&span, &message));
@@ -287,7 +287,7 @@ impl Config {
 }
 
 /// Formats an error on one line.
-fn message_of(error: &toml::de::Error) -> String {
+fn one_line_message(error: &toml::de::Error) -> String {
     error.message().replace('`', "'").replace('\n', "; ")
 }
 
@@ -300,7 +300,7 @@ fn error_at(texts: &SourceTexts, span: Option<Range<usize>>, message: &str) -> a
 /// Returns the configuration for a run over these paths. This is the file passed to `--config`, or else the nearest
 /// configuration file above the paths, which must be the same for all paths. Settings from the command line override
 /// the file: a value of `--config` is a setting if it contains `=` and is not a file.
-pub(super) fn find(paths: &[PathBuf], config_arguments: &[String]) -> anyhow::Result<Option<ConfigFile>> {
+pub(super) fn find_config(paths: &[PathBuf], config_arguments: &[String]) -> anyhow::Result<Option<ConfigFile>> {
     let is_setting = |text: &&String| text.contains('=') && !Path::new(text).is_file();
     let (settings, files): (Vec<&String>, Vec<&String>) = config_arguments.iter().partition(is_setting);
     let file = match files[..] {
@@ -312,33 +312,36 @@ pub(super) fn find(paths: &[PathBuf], config_arguments: &[String]) -> anyhow::Re
         return Ok(file);
     }
     let empty_config = || {
-        let (directory, texts) = (paths::resolved(Path::new(".")), SourceTexts::new("--config", Vec::new()));
-        ConfigFile { directory, config: Config::default(), is_named: false, texts, typed: Vec::new() }
+        let (directory, texts) = (paths::normalised(Path::new(".")), SourceTexts::new("--config", Vec::new()));
+        ConfigFile { directory, config: Config::default(), is_named: false, texts, inline_settings: Vec::new() }
     };
-    settings.into_iter().try_fold(file.unwrap_or_else(empty_config), |file, text| file.with_typed(text)).map(Some)
+    settings
+        .into_iter()
+        .try_fold(file.unwrap_or_else(empty_config), |file, text| file.with_inline_setting(text))
+        .map(Some)
 }
 
 /// Finds the configuration file.
 fn find_file(paths: &[PathBuf], named_file: Option<&Path>) -> anyhow::Result<Option<ConfigFile>> {
     if let Some(path) = named_file {
         let is_manifest = path.file_name().is_some_and(|name| name == MANIFEST_NAME);
-        let Some(file) = read(path, files::read_named(path), is_manifest)? else {
+        let Some(file) = parse_config(path, files::read_named(path), is_manifest)? else {
             bail!("'{}' has no table [extra.camfort]", path.display());
         };
         return Ok(Some(ConfigFile { is_named: true, ..file }));
     }
-    let starts: BTreeSet<PathBuf> = paths.iter().map(|path| directory_of(path)).collect();
+    let starts: BTreeSet<PathBuf> = paths.iter().map(|path| search_start(path)).collect();
     let mut first_config: Option<(PathBuf, ConfigFile)> = None;
     for start in starts {
-        match (above(&start)?, &first_config) {
+        match (nearest_config(&start)?, &first_config) {
             (None, _) => {}
             (Some(file), None) => first_config = Some((start, file)),
             (Some(file), Some((_, first))) if file.directory == first.directory => {}
             (Some(file), Some((first_start, first))) => bail!(
                 "'{}' is configured by '{}' and '{}' by '{}', but a run has one configuration: choose one with --config",
-                shown(first_start).display(),
+                display_path(first_start).display(),
                 first.texts.root().path.display(),
-                shown(&start).display(),
+                display_path(&start).display(),
                 file.texts.root().path.display(),
             ),
         }
@@ -347,8 +350,8 @@ fn find_file(paths: &[PathBuf], named_file: Option<&Path>) -> anyhow::Result<Opt
 }
 
 /// Returns the directory at which the search for a path's configuration starts.
-fn directory_of(path: &Path) -> PathBuf {
-    let path = paths::resolved(path);
+fn search_start(path: &Path) -> PathBuf {
+    let path = paths::normalised(path);
     match path.parent() {
         Some(parent) if !path.is_dir() => parent.to_path_buf(),
         _ => path,
@@ -356,27 +359,28 @@ fn directory_of(path: &Path) -> PathBuf {
 }
 
 /// Returns the nearest configuration in a directory or above it.
-fn above(directory: &Path) -> anyhow::Result<Option<ConfigFile>> {
+fn nearest_config(directory: &Path) -> anyhow::Result<Option<ConfigFile>> {
     for directory in directory.ancestors() {
-        let (config_path, manifest) = (directory.join(OWN_NAME), directory.join(MANIFEST_NAME));
-        if let Some(file) = [&config_path, &manifest].into_iter().find(|file| leads_out(file)) {
+        let (config_path, manifest) = (directory.join(CONFIG_FILE_NAME), directory.join(MANIFEST_NAME));
+        if let Some(file) = [&config_path, &manifest].into_iter().find(|file| is_escaping_link(file)) {
             bail!(
                 "'{}' is a symbolic link that leads out of its directory, or to a hidden file: pass it to --config to use it",
-                shown(file).display()
+                display_path(file).display()
             );
         }
         // An entry with our name is meant for us, so it is an error if it is not a file.
         let standalone_config = if config_path.symlink_metadata().is_ok() {
-            read(&config_path, files::read(&config_path), false)?
+            parse_config(&config_path, files::read(&config_path), false)?
         } else {
             None
         };
-        let manifest_config = if manifest.is_file() { read(&manifest, files::read(&manifest), true)? } else { None };
+        let manifest_config =
+            if manifest.is_file() { parse_config(&manifest, files::read(&manifest), true)? } else { None };
         match (standalone_config, manifest_config) {
             (Some(_), Some(_)) => bail!(
                 "'{}' and the table [extra.camfort] of '{}' configure the same directory: remove one of them",
-                shown(&config_path).display(),
-                shown(&manifest).display(),
+                display_path(&config_path).display(),
+                display_path(&manifest).display(),
             ),
             (Some(file), None) | (None, Some(file)) => return Ok(Some(file)),
             (None, None) => {}
@@ -387,24 +391,25 @@ fn above(directory: &Path) -> anyhow::Result<Option<ConfigFile>> {
 
 /// Returns whether a file is a symbolic link that leads out of its directory or to a hidden file. Such a file is
 /// refused, because error messages would quote the contents of the target file.
-fn leads_out(file: &Path) -> bool {
+fn is_escaping_link(file: &Path) -> bool {
     let Some(directory) = file.parent().and_then(|directory| directory.canonicalize().ok()) else { return false };
     file.is_symlink()
         && file.canonicalize().is_ok_and(|real| real.is_file() && !paths::is_visible_from(&directory, &real))
 }
 
 /// Returns the path as messages show it.
-fn shown(path: &Path) -> PathBuf {
-    match paths::below(&std::env::current_dir().unwrap_or_default(), path) {
+fn display_path(path: &Path) -> PathBuf {
+    match paths::strip_root(&std::env::current_dir().unwrap_or_default(), path) {
         relative_path if relative_path.as_os_str().is_empty() => PathBuf::from("."),
         path => path,
     }
 }
 
 /// Parses a configuration file. Returns `None` for an `fpm.toml` without the table `[extra.camfort]`.
-fn read(path: &Path, bytes: io::Result<Vec<u8>>, is_manifest: bool) -> anyhow::Result<Option<ConfigFile>> {
-    let name = shown(path);
-    let bytes = bytes.map_err(|error| anyhow!("cannot read '{}': {}", name.display(), discovery::reason(&error)))?;
+fn parse_config(path: &Path, bytes: io::Result<Vec<u8>>, is_manifest: bool) -> anyhow::Result<Option<ConfigFile>> {
+    let name = display_path(path);
+    let bytes =
+        bytes.map_err(|error| anyhow!("cannot read '{}': {}", name.display(), discovery::error_text(&error)))?;
     // The manifest of a package that does not use this tool need not be valid.
     if is_manifest && memchr::memmem::find(&bytes, b"camfort").is_none() {
         return Ok(None);
@@ -413,7 +418,7 @@ fn read(path: &Path, bytes: io::Result<Vec<u8>>, is_manifest: bool) -> anyhow::R
     let text = std::str::from_utf8(&texts.root().bytes).map_err(|error| {
         error_at(&texts, Some(error.valid_up_to()..error.valid_up_to()), "the file is not valid UTF-8")
     })?;
-    let convert_error = |error: toml::de::Error| error_at(&texts, error.span(), &message_of(&error));
+    let convert_error = |error: toml::de::Error| error_at(&texts, error.span(), &one_line_message(&error));
     let root = DeTable::parse(text).map_err(convert_error)?;
     let extra = || root.get_ref().get("extra")?.get_ref().as_table()?.get("camfort")?.get_ref().as_table();
     let camfort_table = if is_manifest { extra() } else { Some(root.get_ref()) };
@@ -425,8 +430,8 @@ fn read(path: &Path, bytes: io::Result<Vec<u8>>, is_manifest: bool) -> anyhow::R
         false => toml::from_str(text).map(Some),
     };
     let config = config.map_err(convert_error)?;
-    let directory = paths::resolved(path).parent().map(Path::to_path_buf).unwrap_or_default();
-    Ok(config.map(|config| ConfigFile { directory, config, is_named: false, texts, typed: Vec::new() }))
+    let directory = paths::normalised(path).parent().map(Path::to_path_buf).unwrap_or_default();
+    Ok(config.map(|config| ConfigFile { directory, config, is_named: false, texts, inline_settings: Vec::new() }))
 }
 
 /// Returns the first unknown key of a configuration.

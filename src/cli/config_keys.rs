@@ -7,7 +7,7 @@ use serde::de::{DeserializeOwned, Deserializer, Error as _, Visitor};
 use serde::forward_to_deserialize_any;
 use toml::de::DeTable;
 
-use super::config_values::hint;
+use super::config_values::spelling_hint;
 
 #[derive(Debug)]
 pub(super) struct UnknownKey {
@@ -22,7 +22,7 @@ pub(super) fn unknown_keys<T: DeserializeOwned>(table: &DeTable<'_>) -> Vec<Unkn
     let unknown = table.keys().filter(|key| !accepted_keys.contains(&key.get_ref().as_ref()));
     let unknown = unknown.map(|key| UnknownKey {
         span: key.span(),
-        message: format!("unknown key '{}'; {}", key.get_ref(), hint(key.get_ref(), accepted_keys)),
+        message: format!("unknown key '{}'; {}", key.get_ref(), spelling_hint(key.get_ref(), accepted_keys)),
     });
     unknown.collect()
 }

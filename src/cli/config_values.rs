@@ -8,7 +8,7 @@ use camfort_project::workspace::FixedLineLength;
 use serde::Deserialize;
 use serde::de::{Deserializer, Error, SeqAccess, Visitor};
 
-use super::arguments::line_length;
+use super::arguments::parse_line_length;
 use super::choices::Choice;
 
 /// A value from a file, with its byte span.
@@ -65,9 +65,9 @@ pub(super) fn list<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
 ) -> Result<Option<Located<Vec<T>>>, D::Error> {
     struct ListValue<T>(Vec<T>);
 
-    struct Items<T>(PhantomData<T>);
+    struct ListVisitor<T>(PhantomData<T>);
 
-    impl<'de, T: Deserialize<'de>> Visitor<'de> for Items<T> {
+    impl<'de, T: Deserialize<'de>> Visitor<'de> for ListVisitor<T> {
         type Value = ListValue<T>;
 
         fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
@@ -85,7 +85,7 @@ pub(super) fn list<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
 
     impl<'de, T: Deserialize<'de>> Deserialize<'de> for ListValue<T> {
         fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-            deserializer.deserialize_seq(Items(PhantomData))
+            deserializer.deserialize_seq(ListVisitor(PhantomData))
         }
     }
 
@@ -97,48 +97,48 @@ pub(super) fn list<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
 pub(super) struct EnumValue<T>(pub T);
 
 /// Returns the names of all values of `T`, as they are written on the command line.
-pub(super) fn names<T: Choice>() -> Vec<String> {
+pub(super) fn value_names<T: Choice>() -> Vec<String> {
     T::choices().iter().map(|(_, possible)| possible.get_name().to_owned()).collect()
 }
 
 /// Returns the name of an option value, as it is written on the command line.
-pub(super) fn name<T: Choice>(value: &T) -> String {
+pub(super) fn value_name<T: Choice>(value: &T) -> String {
     let choice = T::choices().into_iter().find(|(candidate, _)| candidate == value);
     choice.map_or_else(String::new, |(_, possible)| possible.get_name().to_owned())
 }
 
 impl<'de, T: Choice> Deserialize<'de> for EnumValue<T> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        struct Word<T>(PhantomData<T>);
-        impl<T: Choice> Visitor<'_> for Word<T> {
+        struct WordVisitor<T>(PhantomData<T>);
+        impl<T: Choice> Visitor<'_> for WordVisitor<T> {
             type Value = EnumValue<T>;
 
             fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-                let names: Vec<String> = names::<T>().iter().map(|name| format!("\"{name}\"")).collect();
+                let names: Vec<String> = value_names::<T>().iter().map(|name| format!("\"{name}\"")).collect();
                 write!(formatter, "{}", names.join(" or "))
             }
 
             fn visit_str<E: Error>(self, word: &str) -> Result<Self::Value, E> {
-                let names = names::<T>();
+                let names = value_names::<T>();
                 let known_words: Vec<&str> = names.iter().map(String::as_str).collect();
-                let unknown = || E::custom(format!("unknown value '{word}'; {}", hint(word, &known_words)));
+                let unknown = || E::custom(format!("unknown value '{word}'; {}", spelling_hint(word, &known_words)));
                 T::from_name(word).map(EnumValue).ok_or_else(unknown)
             }
         }
-        deserializer.deserialize_str(Word(PhantomData))
+        deserializer.deserialize_str(WordVisitor(PhantomData))
     }
 }
 
 /// Returns the known word of which `unknown` is probably a misspelling.
-pub(super) fn nearest<'k>(unknown: &str, known_words: &[&'k str]) -> Option<&'k str> {
+pub(super) fn nearest_word<'k>(unknown: &str, known_words: &[&'k str]) -> Option<&'k str> {
     let distance = |word: &str| strsim::damerau_levenshtein(&unknown.to_lowercase(), &word.to_lowercase());
     let word = known_words.iter().min_by_key(|word| distance(word))?;
     (distance(word) <= 1 + word.len() / 4).then_some(word)
 }
 
 /// Returns a hint for an unknown word: the most similar known word, or all known words if none is similar.
-pub(super) fn hint(unknown: &str, known_words: &[&str]) -> String {
-    match nearest(unknown, known_words) {
+pub(super) fn spelling_hint(unknown: &str, known_words: &[&str]) -> String {
+    match nearest_word(unknown, known_words) {
         Some(word) => format!("did you mean '{word}'?"),
         None => format!("expected one of {}", known_words.join(", ")),
     }
@@ -150,8 +150,8 @@ pub(super) struct LineLength(pub FixedLineLength);
 
 impl<'de> Deserialize<'de> for LineLength {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        struct Columns;
-        impl Visitor<'_> for Columns {
+        struct LineLengthVisitor;
+        impl Visitor<'_> for LineLengthVisitor {
             type Value = LineLength;
 
             fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
@@ -163,12 +163,12 @@ impl<'de> Deserialize<'de> for LineLength {
             }
 
             fn visit_str<E: Error>(self, text: &str) -> Result<Self::Value, E> {
-                line_length(text)
+                parse_line_length(text)
                     .map(LineLength)
                     .map_err(|expectation| E::custom(format!("'{text}' is not {expectation}")))
             }
         }
-        deserializer.deserialize_any(Columns)
+        deserializer.deserialize_any(LineLengthVisitor)
     }
 }
 
@@ -192,13 +192,13 @@ impl TryFrom<String> for RuleUrl {
 
 #[cfg(test)]
 mod tests {
-    use super::hint;
+    use super::spelling_hint;
 
     #[test]
     fn the_nearest_word_is_named_if_there_is_one() {
         let known_words = ["form", "format", "fixed-line-length"];
-        assert_eq!(hint("fxied-line-lenght", &known_words), "did you mean 'fixed-line-length'?");
-        assert_eq!(hint("Forn", &known_words), "did you mean 'form'?");
-        assert_eq!(hint("colour", &known_words), "expected one of form, format, fixed-line-length");
+        assert_eq!(spelling_hint("fxied-line-lenght", &known_words), "did you mean 'fixed-line-length'?");
+        assert_eq!(spelling_hint("Forn", &known_words), "did you mean 'form'?");
+        assert_eq!(spelling_hint("colour", &known_words), "expected one of form, format, fixed-line-length");
     }
 }

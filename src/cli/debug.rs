@@ -23,29 +23,30 @@ use super::terminal::Terminal;
 
 /// Prints the syntax tree.
 pub(super) fn parse(arguments: &FileArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
-    print(Phase::Tree, arguments, terminal)
+    print_phase(Phase::Tree, arguments, terminal)
 }
 
 /// Prints the result of a phase.
 pub(super) fn run(arguments: &DebugArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
-    print(arguments.phase, &arguments.file, terminal)
+    print_phase(arguments.phase, &arguments.file, terminal)
 }
 
-fn print(phase: Phase, arguments: &FileArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
+fn print_phase(phase: Phase, arguments: &FileArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let path = arguments.file.as_path();
     let named_paths = [path.to_path_buf()];
     let settings = Settings::load(&named_paths, arguments.source.flags(), &arguments.source.config)?;
     let bytes = read(path).with_context(|| format!("cannot read '{}'", path.display()))?;
-    settings.report_refused(terminal);
+    settings.report_warnings(terminal);
     let driver = Driver::new(Some(1))?;
-    let exclusions = Exclusions::new(&settings.exclude, &settings.exclude_below, None, settings.source.roots.clone())?;
-    let rest = || discovery::rest_of_projects(&named_paths, &exclusions);
+    let exclusions =
+        Exclusions::new(&settings.exclude, &settings.configured_exclusions, None, settings.source.roots.clone())?;
+    let rest = || discovery::other_project_files(&named_paths, &exclusions);
     let other_files = match phase {
         Phase::Statements | Phase::Tree | Phase::Unparse => OtherFiles::Never,
         Phase::Names | Phase::Flow | Phase::Computations => OtherFiles::ForMissingModules(&rest),
         Phase::Obligations | Phase::Axes => OtherFiles::Always(&rest),
     };
-    let project = driver.project(&named_paths, &named_paths, settings.source.clone(), other_files, None, || ());
+    let project = driver.build_project(&named_paths, &named_paths, settings.source.clone(), other_files, None, || ());
     let text = driver.install(|| dump(phase, &project, path, bytes, &settings));
     terminal.print(&text)?;
     Ok(Exit::Clean)
@@ -81,7 +82,7 @@ fn dump(phase: Phase, project: &Project, path: &Path, bytes: Vec<u8>, settings: 
         }
         Phase::Obligations => {
             let session = Session::<Shapes>::new(project, settings.shape_options());
-            session.ask(|shapes, context| shapes.dump(&view, &context.summaries, settings.stencils.solver))
+            session.query(|shapes, context| shapes.dump(&view, &context.summaries, settings.stencils.solver))
         }
         Phase::Axes => {
             let mut family = Axes::new(settings.axes.clone());

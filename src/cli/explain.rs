@@ -12,17 +12,17 @@ use crate::RULES;
 pub(super) fn run(arguments: &ExplainArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let text = match &arguments.code {
         Some(code) => match (RULES.find(code), RULES.find_retired(code)) {
-            (Some(rule), _) => explanation::text(rule),
+            (Some(rule), _) => explanation::rule_page(rule),
             (None, Some(retired)) => explanation::retired_text(retired),
             (None, None) => bail!("unknown rule '{code}'; `camfort-rs explain` lists the rules"),
         },
-        None if arguments.all => explanation::page(RULES),
-        None => list(),
+        None if arguments.all => explanation::reference_page(RULES),
+        None => rule_list(),
     };
     terminal.print(text.as_bytes())?;
     Ok(Exit::Clean)
 }
 
-fn list() -> String {
+fn rule_list() -> String {
     RULES.rules().map(|rule| format!("{}  {:<7}  {}\n", rule.code, rule.default_level().name(), rule.name)).collect()
 }

@@ -30,17 +30,17 @@ pub(super) struct FileFixes {
     /// The number of findings that the changes of comments should remove.
     comment_fixes: usize,
     /// The number of findings that only changes outside the selected `FixScope` could remove.
-    pub others: usize,
+    pub out_of_scope_fixes: usize,
     /// Whether the code is changed.
     repairs_code: bool,
     /// Whether a repair was left out because it overlaps another. It may be possible in the edited text.
-    pub has_deferred: bool,
+    pub has_deferred_repairs: bool,
 }
 
 impl FileFixes {
     /// Collects the changes for a file's findings. `check` returns the findings for an edited text.
     pub(super) fn new(extent: FixScope, view: &FileView<'_>, findings: &[Finding], check: &Recheck<'_>) -> FileFixes {
-        let (mut repairs, has_deferred) = repairs(view, if extent == FixScope::Code { findings } else { &[] });
+        let (mut repairs, has_deferred) = select_repairs(view, if extent == FixScope::Code { findings } else { &[] });
         let proposed: Vec<LineChange> =
             repairs.iter().filter_map(|(&line, parts)| edit::repaired_line(&view.tree().source, line, parts)).collect();
         let in_code = without_new_errors(view, &proposed, check);
@@ -56,16 +56,16 @@ impl FileFixes {
         };
         FileFixes {
             repairs_code: !in_code.is_empty(),
-            lines: edit::in_turn(in_code.iter().chain(fixed.iter().flatten())),
+            lines: edit::sorted_without_conflicts(in_code.iter().chain(fixed.iter().flatten())),
             comment_fixes: fixed.len(),
-            has_deferred,
-            others: findings.iter().filter(needs_fix_specs).count(),
+            has_deferred_repairs: has_deferred,
+            out_of_scope_fixes: findings.iter().filter(needs_fix_specs).count(),
         }
     }
 
     /// Returns the edited text. Unless the changes repair code, it must be the same program as the original.
     pub(super) fn applied_to(&self, view: &FileView<'_>) -> anyhow::Result<Vec<u8>> {
-        let edited = edit::change(view.bytes(), &self.lines);
+        let edited = edit::apply_changes(view.bytes(), &self.lines);
         let is_program = match self.repairs_code {
             true => view.with_text(edited.clone()).tree().statements.len() == view.tree().statements.len(),
             false => view.is_same_program(&edited),
@@ -107,7 +107,7 @@ fn without_new_errors(view: &FileView<'_>, lines: &[LineChange], check: &Recheck
     let before = LazyCell::new(|| errors(view.bytes()));
     let (mut accepted_lines, mut pending) = (Vec::new(), vec![lines]);
     while let Some(batch) = pending.pop() {
-        if batch.is_empty() || errors(&edit::change(view.bytes(), batch)).is_subset(&before) {
+        if batch.is_empty() || errors(&edit::apply_changes(view.bytes(), batch)).is_subset(&before) {
             accepted_lines.extend_from_slice(batch);
         } else if batch.len() > 1 {
             let (first, last) = batch.split_at(batch.len() / 2);
@@ -126,7 +126,7 @@ fn automatic_repair(finding: &Finding) -> Option<&Suggestion> {
 type LineRepairs<'f> = BTreeMap<u32, Vec<&'f Suggestion>>;
 
 /// Returns the code repairs for the file in `view`, and whether any was left out because it overlaps an earlier one.
-fn repairs<'f>(view: &FileView<'_>, findings: &'f [Finding]) -> (LineRepairs<'f>, bool) {
+fn select_repairs<'f>(view: &FileView<'_>, findings: &'f [Finding]) -> (LineRepairs<'f>, bool) {
     let (mut lines, mut has_deferred) = (LineRepairs::new(), false);
     for repair in findings.iter().filter_map(automatic_repair).filter(|repair| repair.location.path == view.path()) {
         let (new, parts) = (&repair.location, lines.entry(repair.location.start.line).or_default());

@@ -9,7 +9,9 @@ use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::edit::{self, LineChange, refuse_escaping_links};
 use camfort_diagnostics::{Contents, Document, Finding, FindingCounts, Output, Report, Severity};
 use camfort_guard::base;
-use camfort_guard::{ArrayFindings, GuardOptions, GuardOutcome, ProgramComparison, ProgramRecorder, Sides, fixes};
+use camfort_guard::{
+    ArrayFindings, GuardOptions, GuardOutcome, ProgramComparison, ProgramRecorder, RecordedVersions, fixes,
+};
 use camfort_project::workspace::discovery::{self, Exclusions};
 use camfort_project::workspace::program::Versions;
 use camfort_project::workspace::{Driver, Project, SourceOptions};
@@ -89,23 +91,24 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
         bail!("guard compares files, and cannot read standard input");
     }
     let options = &arguments.output_options;
-    let flags = run::flags(&paths, &arguments.source, options);
-    let mut settings = run::settings(flags, &paths, &arguments.source)?;
+    let flags = run::common_flags(&paths, &arguments.source, options);
+    let mut settings = run::load_settings(flags, &paths, &arguments.source)?;
     let base = Path::new(&arguments.base);
     if base.is_dir() {
         refuse_escaping_links(base).with_context(|| format!("cannot read '{}'", base.display()))?;
         settings.source.roots = settings.source.roots.with_directory(base);
         let headers = &settings.source.headers;
-        settings.source.headers = headers.below(&[headers.directories(), &[base.to_path_buf()]].concat());
+        settings.source.headers = headers.with_directories(&[headers.directories(), &[base.to_path_buf()]].concat());
     }
     if options.show_settings {
-        terminal.print(settings.show().as_bytes())?;
+        terminal.print(settings.to_toml().as_bytes())?;
         return Ok(Exit::Clean);
     }
-    terminal.write_to(options.output_file.as_deref(), Some(settings.format.into()))?;
-    settings.report_refused(terminal);
+    terminal.set_output(options.output_file.as_deref(), Some(settings.format.into()))?;
+    settings.report_warnings(terminal);
     let driver = Driver::new(options.jobs)?;
-    let exclusions = Exclusions::new(&settings.exclude, &settings.exclude_below, None, settings.source.roots.clone())?;
+    let exclusions =
+        Exclusions::new(&settings.exclude, &settings.configured_exclusions, None, settings.source.roots.clone())?;
     let discovery = discovery::find(&paths.paths, &exclusions);
     run::report_skipped(&discovery, options.verbose, terminal);
     for (path, reason) in &discovery.unreadable {
@@ -114,7 +117,7 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
     if discovery.files.is_empty() && discovery.unreadable.is_empty() {
         run::report_no_files(&discovery, terminal);
     }
-    let versions = base::open(&arguments.base, &paths.paths, discovery.files, &settings.source, &exclusions)?;
+    let versions = base::open_base(&arguments.base, &paths.paths, discovery.files, &settings.source, &exclusions)?;
     let exit = compare(&driver, arguments, &settings, versions, terminal)?;
     Ok(if discovery.unreadable.is_empty() { exit } else { Exit::Failure })
 }
@@ -130,7 +133,7 @@ fn compare(
     let quiet = arguments.output_options.quiet;
     let output_settings =
         OutputSettings::new(&arguments.output_options, settings, Contents::Findings, arguments.diff, arguments.fix)?;
-    let (mut sides, mut outcome) = examine(driver, settings, &versions, quiet);
+    let (mut sides, mut outcome) = record_and_compare(driver, settings, &versions, quiet);
     // The repairs stay in memory until the comments have been updated for the repaired code.
     let mut edited = EditedFiles::default();
     for _ in 0..MAX_REPAIR_ROUNDS {
@@ -138,11 +141,11 @@ fn compare(
             break;
         }
         let texts = edited.texts.clone();
-        versions.now.options.files =
-            versions.now.options.files.with_overlay(move |path| Some(texts.get(path)?.new.clone()));
-        (sides, outcome) = examine(driver, settings, &versions, quiet);
+        versions.new.options.files =
+            versions.new.options.files.with_overlay(move |path| Some(texts.get(path)?.new.clone()));
+        (sides, outcome) = record_and_compare(driver, settings, &versions, quiet);
     }
-    let failures: Vec<&String> = sides.before.failures.iter().chain(&sides.now.failures).collect();
+    let failures: Vec<&String> = sides.old.failures.iter().chain(&sides.new.failures).collect();
     failures.iter().for_each(|failure| terminal.note(&format!("error: {failure}")));
     let GuardOutcome { comparison, groups, footprints, comments, unused_allowances } = outcome;
     let has_pending_repairs = arguments.diff && !edited.texts.is_empty();
@@ -155,39 +158,45 @@ fn compare(
     let mut reported: Vec<Finding> = comments.into_iter().filter(|finding| !edits || finding.fix.is_none()).collect();
     reported.extend(unused_allowances);
     let failed = !failures.is_empty() || !edited.errors.is_empty();
-    let counts = report(groups, footprints, reported, &output_settings, &versions.now.options, terminal)?;
+    let counts = report(groups, footprints, reported, &output_settings, &versions.new.options, terminal)?;
     if !quiet {
         if edits {
-            terminal.note(&edit_line(edited.texts.len(), arguments));
+            terminal.note(&edit_summary(edited.texts.len(), arguments));
         }
         // Guard has no findings that list the gaps, so the sentence must not refer to `-v`.
-        terminal.lines(&sides.now.coverage.sentence(true));
-        terminal.lines(&closing(&comparison, sides.unchanged));
+        terminal.print_to_stderr(&sides.new.coverage.summary(true));
+        terminal.print_to_stderr(&closing_lines(&comparison, sides.unaffected_files));
     }
     if arguments.output_options.statistics {
-        terminal.lines(&counts.table());
+        terminal.print_to_stderr(&counts.table());
     }
     // With `--diff`, the stale uses are not listed but are still in the files.
-    Ok(match run::exit(failed, &counts, &settings.exit) {
+    Ok(match run::exit_status(failed, &counts, &settings.exit) {
         Exit::Clean if has_pending_repairs && !settings.exit.exit_zero => Exit::Findings,
         exit => exit,
     })
 }
 
 /// Records both versions and compares them.
-fn examine(driver: &Driver, settings: &Settings, versions: &Versions, quiet: bool) -> (Sides, GuardOutcome) {
-    let mut progress = Progress::new(3 * (versions.before.files.len() + versions.now.files.len()), !quiet);
+fn record_and_compare(
+    driver: &Driver,
+    settings: &Settings,
+    versions: &Versions,
+    quiet: bool,
+) -> (RecordedVersions, GuardOutcome) {
+    let mut progress = Progress::new(3 * (versions.old.files.len() + versions.new.files.len()), !quiet);
     let options = GuardOptions { paper: settings.stencils.paper, rules: RULES };
-    let mut sides = ProgramRecorder { driver, options, progress: &mut |files| progress.advance(files) }.sides(versions);
+    let mut sides =
+        ProgramRecorder { driver, options, progress: &mut |files| progress.advance(files) }.record_with_base(versions);
     progress.finish();
     let options = CheckOptions { stencils: settings.stencils.clone(), ..CheckOptions::default() };
-    let outcome = camfort_guard::examine(driver, &mut sides, &versions.now, options);
+    let outcome = camfort_guard::compare_versions(driver, &mut sides, &versions.new, options);
     (sides, outcome)
 }
 
 /// Returns the lines that say what was compared.
-fn closing(comparison: &ProgramComparison, unchanged: usize) -> String {
-    let mut lines = vec![camfort_guard::closing(comparison)];
+fn closing_lines(comparison: &ProgramComparison, unchanged: usize) -> String {
+    let mut lines = vec![camfort_guard::closing_text(comparison)];
     match unchanged {
         0 => {}
         1 => lines.push("1 file is unchanged and unaffected".to_owned()),
@@ -247,10 +256,10 @@ impl EditedFiles {
 
     /// Applies the fixes of the findings about specification comments.
     fn update_comments(&mut self, driver: &Driver, project: &Project, comments: &[Finding]) {
-        let changes = fixes::changes(comments);
+        let changes = fixes::changes_by_file(comments);
         let rewrite = |(path, changes): &(PathBuf, Vec<LineChange>)| {
             let view = project.read(path)?;
-            Ok(EditedText { old: view.bytes().to_vec(), new: fixes::rewritten(&view, changes)? })
+            Ok(EditedText { old: view.bytes().to_vec(), new: fixes::rewritten_text(&view, changes)? })
         };
         for ((path, _), text) in changes.iter().zip(driver.map(&changes, rewrite)) {
             match text {
@@ -268,13 +277,13 @@ impl EditedFiles {
             });
         }
         self.errors.iter().for_each(|error| terminal.note(&format!("error: {error:#}")));
-        let mut diffed_files = self.texts.iter().filter(|_| settings.output.format.is_for_people());
+        let mut diffed_files = self.texts.iter().filter(|_| settings.output.format.is_human_readable());
         diffed_files.try_for_each(|(path, EditedText { old, new })| terminal.print(&edit::unified_diff(path, old, new)))
     }
 }
 
 /// Formats the summary of the edits.
-fn edit_line(files: usize, arguments: &GuardArguments) -> String {
+fn edit_summary(files: usize, arguments: &GuardArguments) -> String {
     match files {
         0 if arguments.fix_code => "nothing to rewrite".to_owned(),
         0 => "no specification to rewrite".to_owned(),
@@ -313,14 +322,14 @@ fn report(
         let mut text = printer.report(output, heading.into_iter().collect(), &mut document)?;
         text.push_str(&printer.report(printer.output, uses, &mut document)?);
         output_settings.print(&text, terminal)?;
-        if terminal.output_closed() {
+        if terminal.is_output_closed() {
             break;
         }
     }
     let mut text = printer.report(&with_notes, footprints, &mut document)?;
     text.push_str(&printer.report(printer.output, comments, &mut document)?);
     output_settings.print(&text, terminal)?;
-    document.tail(|text| output_settings.print(text, terminal))?;
+    document.print_tail(|text| output_settings.print(text, terminal))?;
     Ok(printer.counts)
 }
 
@@ -341,13 +350,13 @@ impl FindingPrinter<'_> {
             let read = || {
                 self.source
                     .roots
-                    .enclose(&path)
+                    .contains(&path)
                     .then(|| self.source.files.read(&path).ok())
                     .flatten()
                     .unwrap_or_default()
             };
             let texts = self.texts.entry(path.clone()).or_insert_with(|| SourceTexts::new(path.clone(), read()));
-            let emitted = document.add(output.render(Report::of_findings(&path, Some(texts), vec![finding])))?;
+            let emitted = document.add(output.render(Report::from_findings(&path, Some(texts), vec![finding])))?;
             emitted.findings.iter().for_each(|finding| self.counts.add(finding));
             text.push_str(&emitted.text);
         }

@@ -9,7 +9,7 @@ use clap::{Command, CommandFactory, FromArgMatches};
 use super::command::Arguments;
 
 /// The headings of the list of commands, each with its commands.
-const GROUPS: [(&str, &[&str]); 3] = [
+const COMMAND_GROUPS: [(&str, &[&str]); 3] = [
     ("Daily use", &["lint", "infer", "check", "guard", "explain"]),
     ("Further analyses", &["shapes", "requires", "inputs", "survey"]),
     ("Tooling", &["server", "clean", "completions", "man", "parse", "debug"]),
@@ -32,7 +32,7 @@ fn inapplicable_options(command: &str) -> &'static [&'static str] {
 }
 
 /// Returns the definition of the command line.
-pub(super) fn definition() -> Command {
+pub(super) fn command_definition() -> Command {
     let program = Arguments::command().mut_subcommands(|command| {
         let inapplicable = inapplicable_options(command.get_name());
         command.mut_args(|option| match option.get_id().as_str() {
@@ -43,7 +43,7 @@ pub(super) fn definition() -> Command {
     });
     let (header, literal) = (*program.get_styles().get_header(), *program.get_styles().get_literal());
     let mut template = "{about}\n\n{usage-heading} {usage}\n".to_owned();
-    for (heading, names) in GROUPS {
+    for (heading, names) in COMMAND_GROUPS {
         template += &format!("\n{header}{heading}:{header:#}\n");
         for name in names {
             let description = program.find_subcommand(name).and_then(Command::get_about).unwrap_or_default();
@@ -55,7 +55,7 @@ pub(super) fn definition() -> Command {
 
 /// Parses the arguments, the program's name first. An `Err` is a usage error, the help or the version.
 pub(super) fn parse(typed: impl IntoIterator<Item: Into<OsString> + Clone>) -> Result<Arguments, clap::Error> {
-    let matches = definition().try_get_matches_from(typed)?;
+    let matches = command_definition().try_get_matches_from(typed)?;
     if let Some((name, subcommand_matches)) = matches.subcommand()
         && let Some(id) = inapplicable_options(name)
             .iter()

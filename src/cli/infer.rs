@@ -13,7 +13,9 @@ use camfort_diagnostics::render::quotation::{self, printable};
 use camfort_diagnostics::{Contents, Entry, Format, Report};
 use camfort_project::analysis::Session;
 use camfort_project::workspace::{Driver, FileView, Project};
-use camfort_stencil::infer::{IncludedInsertions, InferenceFilter, ListedComputation, ReportSelection, remaining};
+use camfort_stencil::infer::{
+    IncludedInsertions, InferenceFilter, ListedComputation, ReportSelection, without_covered,
+};
 use camfort_stencil::{Infer, InferOptions, InferOutcome, InferenceCounts};
 use clap::Args;
 
@@ -24,7 +26,7 @@ use super::narrowing::FindingFilter;
 use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
 use super::settings::Settings;
 use super::summary::Summary;
-use super::terminal::{Terminal, confirmed, is_interactive};
+use super::terminal::{Terminal, confirm, is_interactive};
 use camfort_linter::Reporter;
 
 /// The examples at the end of `camfort-rs infer --help`.
@@ -62,7 +64,7 @@ pub(super) struct InferArguments {
     #[arg(long, value_name = "NAME")]
     pub procedure: Option<String>,
     /// Infer only for the statements in these lines; requires a single file
-    #[arg(long, value_name = "A-B", value_parser = lines, hide_short_help = true)]
+    #[arg(long, value_name = "A-B", value_parser = parse_line_range, hide_short_help = true)]
     pub lines: Option<RangeInclusive<u32>>,
     /// Infer only for this array
     #[arg(long, value_name = "NAME", hide_short_help = true)]
@@ -98,7 +100,7 @@ pub(super) struct InferArguments {
 }
 
 /// Parses the value of `--lines`: `7` or `7-12`.
-fn lines(text: &str) -> Result<RangeInclusive<u32>, String> {
+fn parse_line_range(text: &str) -> Result<RangeInclusive<u32>, String> {
     let (first, last) = text.split_once('-').unwrap_or((text, text));
     match (first.parse(), last.parse()) {
         (Ok(first), Ok(last)) if 0 < first && first <= last => Ok(first..=last),
@@ -122,7 +124,7 @@ enum InferMode {
 }
 
 /// The maximum number of lines that are inserted without asking the user.
-const UNASKED_LINES: usize = 1_000;
+const MAX_UNCONFIRMED_LINES: usize = 1_000;
 
 /// The task that is run on each file.
 #[derive(Debug)]
@@ -134,11 +136,11 @@ struct InferTask {
     /// Whether a human-readable report prints only the counts for each file.
     is_digest: bool,
     /// Whether the user is asked before many lines are inserted.
-    asks: bool,
+    needs_confirmation: bool,
     /// The insertions into included files, which are applied after all including files have been analysed.
-    included: Mutex<Vec<IncludedInsertions>>,
+    included_insertions: Mutex<Vec<IncludedInsertions>>,
     /// Whether the table of `--statistics` begins with the percentage of fully specified computations.
-    has_shares: bool,
+    shows_percentage: bool,
 }
 
 impl InferTask {
@@ -157,7 +159,8 @@ impl InferTask {
         };
         let prints_data = matches!(mode, InferMode::Diff | InferMode::Filter);
         let writes_files = matches!(mode, InferMode::InPlace | InferMode::Copy(_));
-        let is_digest = mode == InferMode::Report && settings.format == Format::Full && !lists(arguments);
+        let is_digest =
+            mode == InferMode::Report && settings.format == Format::Full && !lists_every_specification(arguments);
         let selection =
             ReportSelection { specifications: mode == InferMode::Report && !is_digest, reasons: arguments.why };
         let needs_confirmation = mode == InferMode::InPlace && !arguments.yes && is_interactive();
@@ -166,7 +169,7 @@ impl InferTask {
         let mut output_settings = OutputSettings::new(options, settings, contents, prints_data, writes_files)
             .map_err(|error| anyhow!("{error}; add --report"))?;
         output_settings.syntax.take_if(|_| mode == InferMode::Filter);
-        let mut infer_options = InferOptions { narrowing: narrowing(arguments)?, ..settings.infer_options() };
+        let mut infer_options = InferOptions { filter: inference_filter(arguments)?, ..settings.infer_options() };
         infer_options.neighbours_only &= !arguments.all;
         Ok(InferTask {
             mode,
@@ -174,20 +177,20 @@ impl InferTask {
             output_settings,
             selection,
             is_digest,
-            asks: needs_confirmation,
-            included: Mutex::default(),
-            has_shares: options.statistics,
+            needs_confirmation,
+            included_insertions: Mutex::default(),
+            shows_percentage: options.statistics,
         })
     }
 
     /// Defers the edit of an included file to the end of the run, so that other files still read the original.
     fn write_at_end(&self, included: IncludedInsertions) {
-        self.included.lock().unwrap_or_else(PoisonError::into_inner).push(included);
+        self.included_insertions.lock().unwrap_or_else(PoisonError::into_inner).push(included);
     }
 
     /// Adds the insertions into a file to the counts in `outcome`. With `--verbose`, also adds a note that names the
     /// file.
-    fn count(&self, path: &Path, insertions: &[LineInsertion], outcome: &mut FileOutcome<InferenceCounts>) {
+    fn count_insertions(&self, path: &Path, insertions: &[LineInsertion], outcome: &mut FileOutcome<InferenceCounts>) {
         outcome.summary.counts.insertions += insertions.len();
         outcome.summary.changed_files += usize::from(!insertions.is_empty());
         if self.output_settings.verbose && !insertions.is_empty() {
@@ -196,7 +199,7 @@ impl InferTask {
     }
 
     /// Formats the summary of the edits that were, or would be, made.
-    fn edit_line(&self, summary: &Summary<InferenceCounts>, failed: bool) -> String {
+    fn edit_summary(&self, summary: &Summary<InferenceCounts>, failed: bool) -> String {
         if summary.counts.insertions == 0 && self.mode != InferMode::Filter && self.mode != InferMode::Report {
             // After a failure, there may have been something to insert.
             return if failed { String::new() } else { "nothing to insert".to_owned() };
@@ -223,7 +226,7 @@ impl Task for InferTask {
         self.options.clone()
     }
 
-    fn act(
+    fn process_file(
         &self,
         session: &Session<'_, Infer>,
         view: &FileView<'_>,
@@ -242,7 +245,7 @@ impl Task for InferTask {
             selection: self.selection,
             covered: result.covered.get(&computation.statement),
         });
-        let unparsed_statements = view.not_understood();
+        let unparsed_statements = view.unparsed_statements();
         let summary = file_summary(view, &unparsed_statements);
         let listing = Some((summary, entries.collect()));
         let report = Report { path: view.path(), texts: Some(view.all_texts()), findings, listing };
@@ -252,7 +255,7 @@ impl Task for InferTask {
             summary: Summary::new(view, InferenceCounts::new(&result.inference)),
             ..FileOutcome::default()
         };
-        if let Err(error) = act(self, view, &result, &mut outcome) {
+        if let Err(error) = apply_insertions(self, view, &result, &mut outcome) {
             outcome.failures.push(format!("{error:#}"));
         }
         outcome
@@ -269,7 +272,7 @@ impl Task for InferTask {
         }
     }
 
-    fn inspect(&self, files: &[PathBuf]) -> anyhow::Result<()> {
+    fn inspect_files(&self, files: &[PathBuf]) -> anyhow::Result<()> {
         self.output_directory().map_or(Ok(()), |folder| refuse_clashes(folder, files))
     }
 
@@ -280,44 +283,48 @@ impl Task for InferTask {
         session: &Session<'_, Infer>,
         files: &[PathBuf],
     ) -> anyhow::Result<()> {
-        if !self.asks {
+        if !self.needs_confirmation {
             return Ok(());
         }
         let mut lines = 0;
         let count = |_: &PathBuf, view: &FileView<'_>| session.analyse(view).insertions.len();
-        let exceeded = driver.each_file(project, files, PathBuf::as_path, count, |_, insertion_count| {
+        let exceeded = driver.for_each_file(project, files, PathBuf::as_path, count, |_, insertion_count| {
             lines += insertion_count.unwrap_or(0);
-            if lines > UNASKED_LINES { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+            if lines > MAX_UNCONFIRMED_LINES { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         });
         let question =
             "More than 1,000 lines would be inserted (--report counts them, --yes skips this question). Continue?";
         match exceeded {
-            Some(()) if !confirmed(question)? => bail!("nothing was inserted"),
+            Some(()) if !confirm(question)? => bail!("nothing was inserted"),
             _ => Ok(()),
         }
     }
 
     fn finish(&self, _: &Session<'_, Self::Analysis>) -> FileOutcome<InferenceCounts> {
-        let included = std::mem::take(&mut *self.included.lock().unwrap_or_else(PoisonError::into_inner));
+        let included = std::mem::take(&mut *self.included_insertions.lock().unwrap_or_else(PoisonError::into_inner));
         let mut outcome = FileOutcome::default();
         for included_file in included {
-            let edited = edit::apply(&included_file.bytes, &included_file.insertions);
+            let edited = edit::apply_insertions(&included_file.bytes, &included_file.insertions);
             match edit::write_atomically(&included_file.path, &included_file.bytes, &edited) {
-                Ok(()) => self.count(&included_file.path, &included_file.insertions, &mut outcome),
+                Ok(()) => self.count_insertions(&included_file.path, &included_file.insertions, &mut outcome),
                 Err(error) => outcome.failures.push(error.to_string()),
             }
         }
         outcome
     }
 
-    fn table(&self, summary: &Summary<InferenceCounts>) -> String {
-        let shares = if self.has_shares { summary.counts.shares() } else { String::new() };
-        shares + &summary.counts.table() + &summary.findings.table()
+    fn statistics_table(&self, summary: &Summary<InferenceCounts>) -> String {
+        let shares = if self.shows_percentage { summary.counts.coverage_text() } else { String::new() };
+        shares + &summary.counts.reason_table() + &summary.findings.table()
     }
 
-    fn closing(&self, summary: &Summary<InferenceCounts>, failed: bool) -> String {
-        let sentence = summary.sentence(&summary.counts.sentence());
-        format!("{sentence}\n{}{}", summary.counts.omissions(self.selection.reasons), self.edit_line(summary, failed))
+    fn closing_text(&self, summary: &Summary<InferenceCounts>, failed: bool) -> String {
+        let sentence = summary.sentence(&summary.counts.summary());
+        format!(
+            "{sentence}\n{}{}",
+            summary.counts.omissions_text(self.selection.reasons),
+            self.edit_summary(summary, failed)
+        )
     }
 }
 
@@ -329,16 +336,16 @@ pub(super) fn run(arguments: &InferArguments, terminal: &mut Terminal) -> anyhow
         fixed: arguments.fixed,
         partial_dimensions: arguments.partial_dimensions,
         marker: arguments.marker,
-        ..run::flags(paths, source, output_options)
+        ..run::common_flags(paths, source, output_options)
     };
-    let settings = run::settings(flags, paths, source)?;
+    let settings = run::load_settings(flags, paths, source)?;
     let plan = InferTask::new(arguments, &settings)?;
     run::run(&plan, settings, paths, output_options, arguments.why, terminal)
 }
 
 /// Returns whether the report lists every specification. It does so for a single file, or if an option selects
 /// particular specifications.
-fn lists(arguments: &InferArguments) -> bool {
+fn lists_every_specification(arguments: &InferArguments) -> bool {
     let is_narrowed = arguments.procedure.is_some() || arguments.array.is_some();
     arguments.list || arguments.why || is_narrowed || names_one_file(arguments)
 }
@@ -348,11 +355,11 @@ fn names_one_file(arguments: &InferArguments) -> bool {
 }
 
 /// Formats the counts of a file as one line, or nothing if it has no relevant computations.
-fn digest(path: &Path, result: &InferOutcome) -> String {
+fn digest_line(path: &Path, result: &InferOutcome) -> String {
     let computations = &result.inference.computations;
     let specifications = computations.iter().flat_map(|computation| {
         let covered = result.covered.get(&computation.statement);
-        computation.specifications.iter().filter(move |specification| remaining(specification, covered).is_some())
+        computation.specifications.iter().filter(move |specification| without_covered(specification, covered).is_some())
     });
     let (trivial, nontrivial): (Vec<_>, Vec<_>) = specifications.partition(|specification| specification.is_trivial());
     let unspecified_count: usize = computations.iter().map(|computation| computation.unspecified.len()).sum();
@@ -371,14 +378,14 @@ fn digest(path: &Path, result: &InferOutcome) -> String {
 }
 
 /// Builds the filter for procedures, lines and arrays.
-fn narrowing(arguments: &InferArguments) -> anyhow::Result<InferenceFilter> {
+fn inference_filter(arguments: &InferArguments) -> anyhow::Result<InferenceFilter> {
     ensure!(arguments.lines.is_none() || names_one_file(arguments), "--lines needs exactly one file");
     let InferArguments { procedure, lines, array, .. } = arguments;
     Ok(InferenceFilter { procedure: procedure.clone(), lines: lines.clone(), array: array.clone() })
 }
 
 /// Applies the insertions to a file in the way that `InferMode` selects.
-fn act(
+fn apply_insertions(
     plan: &InferTask,
     view: &FileView<'_>,
     result: &InferOutcome,
@@ -386,14 +393,14 @@ fn act(
 ) -> anyhow::Result<()> {
     if plan.mode == InferMode::Report {
         if plan.is_digest {
-            outcome.data = digest(view.path(), result).into_bytes();
+            outcome.diff_or_text = digest_line(view.path(), result).into_bytes();
         }
         return Ok(());
     }
     let (path, bytes) = (view.path(), view.bytes());
     let insertions = result.insertions.as_slice();
-    if !result.forbidden_by.is_empty() {
-        let codes = result.forbidden_by.join(", ");
+    if !result.blocking_rules.is_empty() {
+        let codes = result.blocking_rules.join(", ");
         outcome.notes.push(format!("'{}' was not modified: its specifications have errors ({codes})", path.display()));
     }
     let edited = edited_text(view, insertions)?;
@@ -405,26 +412,26 @@ fn act(
             plan.write_at_end(IncludedInsertions { path, bytes, insertions });
         }
         InferMode::InPlace => edit::write_atomically(path, bytes, &edited)?,
-        InferMode::Diff => outcome.data = edit::unified_diff(path, bytes, &edited),
-        InferMode::Filter => outcome.data.clone_from(&edited),
+        InferMode::Diff => outcome.diff_or_text = edit::unified_diff(path, bytes, &edited),
+        InferMode::Filter => outcome.diff_or_text.clone_from(&edited),
         InferMode::Copy(folder) => write_copy(&copy_path(folder, path), &edited)?,
         InferMode::Report => {}
     }
     if !is_left_to_the_end {
-        plan.count(path, insertions, outcome);
+        plan.count_insertions(path, insertions, outcome);
     }
-    result.included.iter().try_for_each(|included| act_on_included(plan, view, included, outcome))
+    result.included.iter().try_for_each(|included| apply_included_insertions(plan, view, included, outcome))
 }
 
 /// Applies the insertions to an included file in the way that `InferMode` selects.
-fn act_on_included(
+fn apply_included_insertions(
     plan: &InferTask,
     view: &FileView<'_>,
     included: &IncludedInsertions,
     outcome: &mut FileOutcome<InferenceCounts>,
 ) -> anyhow::Result<()> {
     let IncludedInsertions { path, bytes, insertions } = included;
-    let edited = edit::apply(bytes, insertions);
+    let edited = edit::apply_insertions(bytes, insertions);
     if !view.is_same_program_with(path, &edited) {
         bail!("'{}' was not modified: the insertion would change the program (please report this)", path.display());
     }
@@ -433,11 +440,11 @@ fn act_on_included(
             plan.write_at_end(included.clone());
             return Ok(());
         }
-        InferMode::Diff => outcome.data.extend(edit::unified_diff(path, bytes, &edited)),
+        InferMode::Diff => outcome.diff_or_text.extend(edit::unified_diff(path, bytes, &edited)),
         InferMode::Copy(folder) => write_copy(&copy_path(folder, path), &edited)?,
         InferMode::Filter | InferMode::Report => return Ok(()),
     }
-    plan.count(path, insertions, outcome);
+    plan.count_insertions(path, insertions, outcome);
     Ok(())
 }
 
@@ -445,7 +452,7 @@ fn act_on_included(
 /// restores the original.
 fn edited_text(view: &FileView<'_>, insertions: &[LineInsertion]) -> anyhow::Result<Vec<u8>> {
     let (path, bytes) = (view.path(), view.bytes());
-    let edited = edit::apply(bytes, insertions);
+    let edited = edit::apply_insertions(bytes, insertions);
     if insertions.is_empty() {
         return Ok(edited);
     }

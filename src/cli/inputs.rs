@@ -9,8 +9,8 @@ use anyhow::{Context, bail};
 use camfort_diagnostics::{Contents, Document, FindingCounts, Format, Location, Report};
 use camfort_inputs::namelists::{Catalogue, reference_markdown, reference_schema, reference_text};
 use camfort_inputs::{
-    FileValidation, InputFile, InputOptions, Inputs, Plan, data_path, files, is_known, plan_text, reads_nothing, split,
-    validate,
+    FileValidation, InputFile, InputOptions, Inputs, Plan, data_path, is_complete, named_files, plan_text,
+    reads_nothing, split_argument, validate,
 };
 use camfort_project::analysis::Session;
 use camfort_project::workspace::{FileView, files};
@@ -109,7 +109,7 @@ impl Task for InputsTask {
     type Counts = ();
 
     /// Returns `false`: the cache does not track data files, so it cannot replay the output of an earlier run.
-    fn is_repeatable(&self) -> bool {
+    fn is_replayable(&self) -> bool {
         false
     }
 
@@ -117,7 +117,7 @@ impl Task for InputsTask {
         self.options.clone()
     }
 
-    fn act(
+    fn process_file(
         &self,
         session: &Session<'_, Inputs>,
         view: &FileView<'_>,
@@ -127,12 +127,12 @@ impl Task for InputsTask {
         let mut outcome = FileOutcome { summary: Summary::new(view, ()), ..FileOutcome::default() };
         for plan in plans {
             if self.files.is_empty() && (self.is_json || self.output_settings.verbose || !reads_nothing(&plan)) {
-                outcome.data.extend(self.written(view.path(), &plan).into_bytes());
+                outcome.diff_or_text.extend(self.plan_text(view.path(), &plan).into_bytes());
             } else {
                 self.plans.lock().unwrap_or_else(PoisonError::into_inner).push((view.path().to_path_buf(), plan));
             }
         }
-        outcome.report = self.output_settings.output.render(Report::of_findings(view.path(), None, Vec::new()));
+        outcome.report = self.output_settings.output.render(Report::from_findings(view.path(), None, Vec::new()));
         outcome
     }
 
@@ -144,23 +144,25 @@ impl Task for InputsTask {
         let mut plans = std::mem::take(&mut *self.plans.lock().unwrap_or_else(PoisonError::into_inner));
         plans.sort_by(|left, right| left.0.cmp(&right.0));
         let text = match (self.reference, plans.as_slice()) {
-            (Some(format), _) => session.ask(|inputs, _| reference(inputs.catalogue(), format)),
-            _ if !self.files.is_empty() => return session.ask(|inputs, _| self.check(inputs.catalogue(), &plans)),
+            (Some(format), _) => session.query(|inputs, _| namelist_reference(inputs.catalogue(), format)),
+            _ if !self.files.is_empty() => {
+                return session.query(|inputs, _| self.validate_data_files(inputs.catalogue(), &plans));
+            }
             (None, []) => String::new(),
-            (None, [(path, plan)]) => self.written(path, plan),
+            (None, [(path, plan)]) => self.plan_text(path, plan),
             (None, _) => format!("{} programs read nothing\n", plans.len()),
         };
-        FileOutcome { data: text.into_bytes(), ..FileOutcome::default() }
+        FileOutcome { diff_or_text: text.into_bytes(), ..FileOutcome::default() }
     }
 
-    fn closing(&self, summary: &Summary<()>, failed: bool) -> String {
-        self.coverage.get().map_or(String::new(), |coverage| coverage.closing(&summary.findings, failed))
+    fn closing_text(&self, summary: &Summary<()>, failed: bool) -> String {
+        self.coverage.get().map_or(String::new(), |coverage| coverage.closing_text(&summary.findings, failed))
     }
 }
 
 impl InputsTask {
     /// Formats a program's reading plan (its READ statements and their conditions) for printing.
-    fn written(&self, path: &Path, plan: &Plan) -> String {
+    fn plan_text(&self, path: &Path, plan: &Plan) -> String {
         if self.is_json {
             return serde_json::to_string_pretty(plan).map_or(String::new(), |text| text + "\n");
         }
@@ -169,15 +171,19 @@ impl InputsTask {
     }
 
     /// Validates the data files that were passed to `--check`.
-    fn check(&self, catalogue: &Catalogue, programs: &[(PathBuf, Plan)]) -> FileOutcome<()> {
+    fn validate_data_files(&self, catalogue: &Catalogue, programs: &[(PathBuf, Plan)]) -> FileOutcome<()> {
         let plans: Vec<&Plan> = programs.iter().map(|(_, plan)| plan).collect();
         let validation = validate(Some(catalogue), &plans, &self.files);
         let (mut outcome, coverage) =
-            report(&self.files, validation.files, &self.output_settings, self.options.approximate);
+            render_validations(&self.files, validation.files, &self.output_settings, self.options.approximate);
         // One of several programs may read other files.
         for (path, plan) in validation.skipped_plans.iter().map(|&index| &programs[index]) {
             if self.output_settings.verbose || !reads_nothing(plan) {
-                outcome.notes.push(format!("the program in '{}' was skipped: {}", path.display(), known(plan)));
+                outcome.notes.push(format!(
+                    "the program in '{}' was skipped: {}",
+                    path.display(),
+                    describe_read_files(plan)
+                ));
             }
         }
         self.coverage.get_or_init(|| coverage);
@@ -185,7 +191,7 @@ impl InputsTask {
     }
 }
 
-fn reference(catalogue: &Catalogue, format: ReferenceFormat) -> String {
+fn namelist_reference(catalogue: &Catalogue, format: ReferenceFormat) -> String {
     match format {
         ReferenceFormat::Text if catalogue.groups().is_empty() => "no namelist group is read\n".to_owned(),
         ReferenceFormat::Text => reference_text(catalogue),
@@ -206,7 +212,7 @@ struct DataCoverage {
 
 impl DataCoverage {
     /// Returns the closing sentences of a run.
-    fn closing(&self, findings: &FindingCounts, failed: bool) -> String {
+    fn closing_text(&self, findings: &FindingCounts, failed: bool) -> String {
         match findings.sentence() {
             sentence if !sentence.is_empty() => format!("{sentence}\n{}", self.lines),
             _ if failed || self.has_gaps => self.lines.clone(),
@@ -234,8 +240,9 @@ impl DataCoverage {
             let rest =
                 result.unchecked_from.map(|line| format!("; text outside the groups is skipped from line {line} on"));
             self.lines += &format!("{path}: {groups}{}\n", rest.unwrap_or_default());
-            if !groups.unset.is_empty() {
-                let (listed_names, omitted_names) = groups.unset.split_at(groups.unset.len().min(MAX_UNSET_NAMES));
+            if !groups.unset_variables.is_empty() {
+                let (listed_names, omitted_names) =
+                    groups.unset_variables.split_at(groups.unset_variables.len().min(MAX_UNSET_NAMES));
                 let suffix =
                     if omitted_names.is_empty() { String::new() } else { format!(" and {} more", omitted_names.len()) };
                 self.lines +=
@@ -263,7 +270,7 @@ impl DataCoverage {
 }
 
 /// Renders the results for the data files.
-fn report(
+fn render_validations(
     files: &[InputFile],
     results: Vec<FileValidation>,
     settings: &OutputSettings,
@@ -282,14 +289,14 @@ fn report(
             (None, _) => {
                 for finding in &mut result.findings {
                     let Location { path, start, .. } = &finding.location;
-                    finding.remark(format!("At {}:{}:{}", path.display(), start.line, start.column));
+                    finding.add_remark(format!("At {}:{}:{}", path.display(), start.line, start.column));
                 }
             }
         }
         findings.extend(result.findings);
     }
     if let Some(first) = files.first() {
-        outcome.report = settings.output.render(Report::of_findings(&first.path, texts.as_ref(), findings));
+        outcome.report = settings.output.render(Report::from_findings(&first.path, texts.as_ref(), findings));
     }
     // An error in one file can make it unknown whether the program reads the next. That error is the result then.
     if outcome.report.has_errors() {
@@ -307,8 +314,8 @@ fn report(
 }
 
 /// Returns a phrase, such as `it reads 'in.dat'`, that lists the files in a program's reading plan.
-fn known(plan: &Plan) -> String {
-    let names = files(plan).into_iter().map(|(index, unit, name)| {
+fn describe_read_files(plan: &Plan) -> String {
+    let names = named_files(plan).into_iter().map(|(index, unit, name)| {
         let name = match &plan.files[index].expression {
             Some(expression) => expression.clone(),
             None if name.is_empty() => return unit.to_owned(),
@@ -318,7 +325,7 @@ fn known(plan: &Plan) -> String {
     });
     let names: Vec<String> = names.collect();
     match names.is_empty() {
-        true if is_known(plan) => "it reads nothing".to_owned(),
+        true if is_complete(plan) => "it reads nothing".to_owned(),
         true => "its input is unknown".to_owned(),
         false => format!("it reads {}", names.join(", ")),
     }
@@ -327,13 +334,16 @@ fn known(plan: &Plan) -> String {
 /// Runs the command.
 pub(super) fn run(arguments: &InputsArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let InputsArguments { paths, check, plan, approximate, namelists, source, output_options } = arguments;
-    let files: Vec<InputFile> =
-        check.iter().map(|typed| split(typed)).map(|(name, path)| InputFile::load(name, path.into())).collect();
+    let files: Vec<InputFile> = check
+        .iter()
+        .map(|typed| split_argument(typed))
+        .map(|(name, path)| InputFile::load(name, path.into()))
+        .collect();
     // Plans follow the primary configuration, but a namelist group may be read in any branch.
     let needs_groups = namelists.is_some() || files.iter().any(InputFile::has_groups);
-    let mut flags: Flags = run::flags(paths, source, output_options);
+    let mut flags: Flags = run::common_flags(paths, source, output_options);
     flags.primary_only |= !needs_groups;
-    let mut settings: Settings = run::settings(flags, paths, source)?;
+    let mut settings: Settings = run::load_settings(flags, paths, source)?;
     let is_json = settings.format == Format::Json;
     if check.is_empty() {
         // A plan or a table is printed as it is, with nothing around it.
@@ -351,7 +361,7 @@ pub(super) fn run(arguments: &InputsArguments, terminal: &mut Terminal) -> anyho
         reference: namelists.map(|format| if is_json { ReferenceFormat::Schema } else { format }),
         options: InputOptions {
             approximate: *approximate,
-            namelists: needs_groups,
+            collects_namelists: needs_groups,
             caches_plans: !check.is_empty(),
             ..settings.input_options()
         },
@@ -377,23 +387,23 @@ fn run_plan(
         serde_json::from_str(&text).with_context(|| format!("'{}' is not a reading plan", path.display()))?;
     if let Some(file) = files.iter().find(|file| data_path(&plan, file.name.as_deref(), file.path.clone()).is_none()) {
         let name = file.name.as_ref().map_or(String::new(), |name| format!("{name}="));
-        let (path, inputs) = (file.path.display(), known(&plan));
+        let (path, inputs) = (file.path.display(), describe_read_files(&plan));
         bail!("cannot match '{name}{path}' to an input of the program ({inputs}); use --check UNIT=FILE");
     }
     let (outcome, coverage) =
-        report(files, validate(None, &[&plan], files).files, output_settings, plan.is_approximate);
-    terminal.write_to(options.output_file.as_deref(), output_settings.syntax)?;
+        render_validations(files, validate(None, &[&plan], files).files, output_settings, plan.is_approximate);
+    terminal.set_output(options.output_file.as_deref(), output_settings.syntax)?;
     let mut document = Document::new(&output_settings.output, output_settings.contents);
     terminal.print(document.head().as_bytes())?;
     let emitted = document.add(outcome.report)?;
     let mut counts = FindingCounts::default();
     emitted.findings.iter().for_each(|finding| counts.add(finding));
     output_settings.print(&emitted.text, terminal)?;
-    document.tail(|text| output_settings.print(text, terminal))?;
+    document.print_tail(|text| output_settings.print(text, terminal))?;
     outcome.failures.iter().for_each(|failure| terminal.note(&format!("error: {failure}")));
     let failed = !outcome.failures.is_empty();
     if !options.quiet {
-        terminal.lines(&coverage.closing(&counts, failed));
+        terminal.print_to_stderr(&coverage.closing_text(&counts, failed));
     }
-    Ok(run::exit(failed, &counts, &settings.exit))
+    Ok(run::exit_status(failed, &counts, &settings.exit))
 }

@@ -65,11 +65,11 @@ pub fn run(arguments: impl IntoIterator<Item = OsString>) -> Exit {
         Ok(arguments) => arguments,
         Err(error) => {
             // The message quotes the arguments, which a shell may have expanded from file names.
-            let quotable = typed.iter().map(|argument| quotable(&argument.to_string_lossy()));
-            return answer(&help::parse(quotable).err().unwrap_or(error), &mut terminal);
+            let quotable = typed.iter().map(|argument| escape_argument(&argument.to_string_lossy()));
+            return print_clap_response(&help::parse(quotable).err().unwrap_or(error), &mut terminal);
         }
     };
-    process::prepare();
+    process::install_handlers();
     let ended = process::start_log().and_then(|()| execute(arguments.command, &mut terminal));
     match ended.and_then(|exit| terminal.finish().map(|()| exit)) {
         Ok(exit) => exit,
@@ -81,12 +81,12 @@ pub fn run(arguments: impl IntoIterator<Item = OsString>) -> Exit {
 }
 
 /// Escapes the control characters and CI commands in an argument.
-fn quotable(argument: &str) -> String {
+fn escape_argument(argument: &str) -> String {
     String::from_utf8_lossy(&StreamSyntax::Text.escape(printable(argument).as_bytes())).into_owned()
 }
 
 /// Prints clap's response: the help, the version, or a usage error.
-fn answer(answer: &clap::Error, terminal: &mut Terminal) -> Exit {
+fn print_clap_response(answer: &clap::Error, terminal: &mut Terminal) -> Exit {
     match answer.print().and_then(|()| io::stdout().flush()) {
         Ok(()) if answer.exit_code() == 0 => Exit::Clean,
         // A reader who closed the pipe doesn't want the rest.

@@ -32,10 +32,12 @@ Examples:
 Exit status: 0 no error found, 1 an error in the code, 2 the run itself failed.";
 
 /// The maximum number of missing modules, and of missing include files, that the closing lines name.
-const MAX_NAMED: usize = 3;
-const LOST_WITH_MODULE: &str = "bounds, shapes, calls and undefined values (A, C, U) that depend on imported names
+const MAX_MISSING_NAMES: usize = 3;
+const MISSING_MODULE_CONSEQUENCE: &str =
+    "bounds, shapes, calls and undefined values (A, C, U) that depend on imported names
   help: add the source of each missing module to the project or to the paths";
-const LOST_WITH_INCLUDE: &str = "undefined values (U) in the including procedures, and uses of the included names
+const MISSING_INCLUDE_CONSEQUENCE: &str =
+    "undefined values (U) in the including procedures, and uses of the included names
   help: name the directory of each include file with -I, and build generated files first";
 
 /// Arguments of `lint`.
@@ -65,7 +67,7 @@ impl Linter {
         Linter {
             options: settings.lint_options(),
             format: settings.format,
-            summarised_rules: run::unselected(rules::SYNTAX, output),
+            summarised_rules: run::unselected_rules(rules::SYNTAX, output),
             shows_notes: arguments.pedantic || output.verbose,
         }
     }
@@ -81,8 +83,8 @@ impl FindingCommand for Linter {
 
     fn adjust_output(&self, settings: &mut OutputSettings) {
         settings.output.levels.clone_from(&self.options.levels);
-        settings.output.gaps.summarised.extend(&self.summarised_rules);
-        if self.shows_notes || self.format.is_complete() {
+        settings.output.gaps.summarised_rules.extend(&self.summarised_rules);
+        if self.shows_notes || self.format.includes_all_findings() {
             settings.output.lowest_severity = Severity::Note;
         }
     }
@@ -92,7 +94,7 @@ impl FindingCommand for Linter {
         (findings, verdicts.into())
     }
 
-    fn present(&self, view: &FileView<'_>, findings: Vec<Finding>) -> Vec<Finding> {
+    fn prepare_for_printing(&self, view: &FileView<'_>, findings: Vec<Finding>) -> Vec<Finding> {
         let mut findings = flood::merge_repeats(findings);
         if self.format == Format::Html {
             compare_twins(view.tree(), &mut findings);
@@ -100,8 +102,8 @@ impl FindingCommand for Linter {
         findings
     }
 
-    fn sentence(&self, summary: &Summary<CheckCounts>, output: &OutputSettings) -> String {
-        let count = |severity| summary.findings.of_severity(severity);
+    fn summary_text(&self, summary: &Summary<CheckCounts>, output: &OutputSettings) -> String {
+        let count = |severity| summary.findings.count_with_severity(severity);
         let mut result =
             [Severity::Error, Severity::Warning].map(|severity| counted(count(severity), severity.name())).join(", ");
         if count(Severity::Note) > 0 {
@@ -113,21 +115,24 @@ impl FindingCommand for Linter {
         if let Some(harmless) = summary.findings.harmless_phrase() {
             result += &format!("; lowered to notes: {harmless}");
         }
-        if summary.counts.checked > 0 {
-            result += &format!("; {} checked", counted(summary.counts.checked, "specification"));
+        if summary.counts.checked_count > 0 {
+            result += &format!("; {} checked", counted(summary.counts.checked_count, "specification"));
         }
         let Coverage { missing_modules, missing_includes, .. } = &summary.coverage;
-        lost_checks(missing_modules, LOST_WITH_MODULE) + &lost_checks(missing_includes, LOST_WITH_INCLUDE) + &result
+        lost_checks_text(missing_modules, MISSING_MODULE_CONSEQUENCE)
+            + &lost_checks_text(missing_includes, MISSING_INCLUDE_CONSEQUENCE)
+            + &result
     }
 }
 
 /// Returns the lines that name some missing files or modules and their `consequence`, or nothing if none is missing.
-fn lost_checks(missing: &BTreeSet<String>, consequence: &str) -> String {
-    let names = Vec::from_iter(missing.iter().take(MAX_NAMED).map(|name| format!("'{}'", printable(name)))).join(", ");
+fn lost_checks_text(missing: &BTreeSet<String>, consequence: &str) -> String {
+    let names =
+        Vec::from_iter(missing.iter().take(MAX_MISSING_NAMES).map(|name| format!("'{}'", printable(name)))).join(", ");
     match missing.len() {
         0 => String::new(),
-        1..=MAX_NAMED => format!("not checked without {names}: {consequence}\n"),
-        count => format!("not checked without {names} and {} more: {consequence}\n", count - MAX_NAMED),
+        1..=MAX_MISSING_NAMES => format!("not checked without {names}: {consequence}\n"),
+        count => format!("not checked without {names} and {} more: {consequence}\n", count - MAX_MISSING_NAMES),
     }
 }
 

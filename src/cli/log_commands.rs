@@ -94,14 +94,14 @@ fn colon_commands(text: &[u8]) -> Vec<usize> {
 /// A writer of plain text that escapes commands. It holds an incomplete line back until it is dropped.
 #[derive(Debug)]
 pub(super) struct EscapingWriter<W: Write> {
-    to: W,
+    inner: W,
     incomplete_line: Vec<u8>,
 }
 
 impl<W: Write> EscapingWriter<W> {
     /// Wraps a writer.
     pub(super) fn new(to: W) -> Self {
-        EscapingWriter { to, incomplete_line: Vec::new() }
+        EscapingWriter { inner: to, incomplete_line: Vec::new() }
     }
 }
 
@@ -110,19 +110,19 @@ impl<W: Write> Write for EscapingWriter<W> {
         let (complete, rest) = bytes.split_at(memchr::memrchr(b'\n', bytes).map_or(0, |newline| newline + 1));
         if !complete.is_empty() {
             let lines = [&std::mem::take(&mut self.incomplete_line), complete].concat();
-            self.to.write_all(&StreamSyntax::Text.escape(&lines))?;
+            self.inner.write_all(&StreamSyntax::Text.escape(&lines))?;
         }
         self.incomplete_line.extend_from_slice(rest);
         Ok(bytes.len())
     }
 
     fn flush(&mut self) -> io::Result<()> {
-        self.to.flush()
+        self.inner.flush()
     }
 }
 
 impl<W: Write> Drop for EscapingWriter<W> {
     fn drop(&mut self) {
-        let _ = self.to.write_all(&StreamSyntax::Text.escape(&self.incomplete_line));
+        let _ = self.inner.write_all(&StreamSyntax::Text.escape(&self.incomplete_line));
     }
 }

@@ -23,7 +23,7 @@ fn write_pages(directory: &Path) -> io::Result<()> {
     edit::refuse_escaping_links(directory)?;
     fs::create_dir_all(directory)?;
     let generated = tempfile::tempdir()?;
-    clap_mangen::generate_to(help::definition(), generated.path())?;
+    clap_mangen::generate_to(help::command_definition(), generated.path())?;
     for page in fs::read_dir(generated.path())? {
         let page = page?;
         edit::write_new(&directory.join(page.file_name()), &fs::read(page.path())?)?;

@@ -6,13 +6,13 @@ use std::path::{Path, PathBuf};
 
 use anyhow::ensure;
 use camfort_diagnostics::{Level, Levels, Rule, paths};
-use camfort_inputs::split;
+use camfort_inputs::split_argument;
 use camfort_lint_rules::axes::{StatedAxes, stated_spelling};
 use camfort_project::program::data::StatedFact;
 use camfort_project::program::{FailureOptions, FatalProcedure};
 use camfort_project::workspace::{
-    BuildDescription, DEFAULT_MAX_CONFIGURATIONS, ExpansionCommand, FileForms, FixedLineLength, SourceRoots,
-    SpecialFiles,
+    BuildDescription, DEFAULT_MAX_CONFIGURATIONS, ExpansionCommand, FixedLineLength, GlobOverrides, PerFileSettings,
+    SourceRoots,
 };
 use globset::Glob;
 
@@ -20,20 +20,20 @@ use super::arguments::{AnalysedBranches, Stops};
 use super::build;
 use super::choices::Choice;
 use super::config::{Config, ConfigFile, FilesTable, NO_FILE, RuleTable};
-use super::config_values::{EnumValue, Located, RuleUrl, name, nearest};
+use super::config_values::{EnumValue, Located, RuleUrl, nearest_word, value_name};
 use super::flags::Flags;
 use crate::RULES;
 use camfort_server::DataSettings;
 
 /// The maximum width of a `key = value` line that counts when the comments of `--show-settings` are aligned.
-const WIDEST: usize = 60;
+const MAX_ALIGNED_WIDTH: usize = 60;
 
 /// A key, its value in TOML, and the value's origin.
 #[derive(Clone, Debug)]
 pub(super) struct SettingLine {
     key: String,
     value: String,
-    from: String,
+    origin: String,
 }
 
 /// Formats settings as a configuration file, with the origin of each in a comment.
@@ -42,10 +42,11 @@ pub(super) fn setting_lines_text(lines: &[SettingLine]) -> String {
         .iter()
         .map(|line| if line.value.is_empty() { line.key.clone() } else { format!("{} = {}", line.key, line.value) })
         .collect();
-    let width = settings.iter().map(|line| line.chars().count()).filter(|&width| width <= WIDEST).max().unwrap_or(0);
+    let width =
+        settings.iter().map(|line| line.chars().count()).filter(|&width| width <= MAX_ALIGNED_WIDTH).max().unwrap_or(0);
     let pairs = settings.iter().zip(lines);
     pairs
-        .map(|(setting, SettingLine { from, .. })| match from.is_empty() {
+        .map(|(setting, SettingLine { origin: from, .. })| match from.is_empty() {
             true => format!("{setting}\n"),
             false => format!("{setting:<width$}  # {from}\n"),
         })
@@ -59,16 +60,16 @@ pub(super) struct SettingsMerge<'f> {
     /// The settings that have been merged so far.
     pub lines: Vec<SettingLine>,
     /// Warnings about parts of the configuration that are not used.
-    pub refused: Vec<String>,
+    pub warnings: Vec<String>,
 }
 
 impl SettingsMerge<'_> {
-    fn write(&mut self, key: &str, value: String, from: String) {
-        self.lines.push(SettingLine { key: key.to_owned(), value, from });
+    fn record_setting(&mut self, key: &str, value: String, from: String) {
+        self.lines.push(SettingLine { key: key.to_owned(), value, origin: from });
     }
 
-    fn place<T>(&self, setting: &Located<T>) -> String {
-        self.file.map_or_else(String::new, |file| file.place(&setting.span))
+    fn location_text<T>(&self, setting: &Located<T>) -> String {
+        self.file.map_or_else(String::new, |file| file.location_text(&setting.span))
     }
 
     fn error<T>(&self, setting: &Located<T>, message: &str) -> anyhow::Error {
@@ -79,7 +80,7 @@ impl SettingsMerge<'_> {
     }
 
     /// Merges a setting with a single value.
-    fn one<T>(
+    fn single_value<T>(
         &mut self,
         key: &str,
         flag: Option<T>,
@@ -90,12 +91,12 @@ impl SettingsMerge<'_> {
         let (value, from) = match (flag, file) {
             (Some(value), _) => (value, "command line".to_owned()),
             (None, Some(setting)) => {
-                let from = self.place(&setting);
+                let from = self.location_text(&setting);
                 (setting.value, from)
             }
             (None, None) => (default, "default".to_owned()),
         };
-        self.write(key, text(&value), from);
+        self.record_setting(key, text(&value), from);
         value
     }
 
@@ -107,28 +108,28 @@ impl SettingsMerge<'_> {
         default: T,
     ) -> T {
         let file = file.as_ref().map(|setting| setting.as_ref().map(|choice| choice.0));
-        self.one(key, flag, file, default, |value| string(&name(value)))
+        self.single_value(key, flag, file, default, |value| toml_string(&value_name(value)))
     }
 
     pub(super) fn switch(&mut self, key: &str, flag: bool, file: &Option<Located<bool>>) -> bool {
-        self.one(key, flag.then_some(true), file.clone(), false, bool::to_string)
+        self.single_value(key, flag.then_some(true), file.clone(), false, bool::to_string)
     }
 
     /// Merges the settings that define which statements count as failures. `--show-settings` lists them only if the
     /// configuration file sets them.
-    pub(super) fn failures(&mut self, config: &Config) -> anyhow::Result<FailureOptions> {
+    pub(super) fn failure_options(&mut self, config: &Config) -> anyhow::Result<FailureOptions> {
         let mut options = FailureOptions::default();
         if let Some(fatal) = &config.requires.fatal {
             for procedure in &fatal.value {
                 let parsed = FatalProcedure::parse(&procedure.value);
-                options.fatal.push(parsed.map_err(|message| self.error(procedure, &message))?);
+                options.fatal_procedures.push(parsed.map_err(|message| self.error(procedure, &message))?);
             }
-            let texts: Vec<String> = fatal.value.iter().map(|procedure| string(&procedure.value)).collect();
-            self.write("requires.fatal", format!("[{}]", texts.join(", ")), self.place(fatal));
+            let texts: Vec<String> = fatal.value.iter().map(|procedure| toml_string(&procedure.value)).collect();
+            self.record_setting("requires.fatal", format!("[{}]", texts.join(", ")), self.location_text(fatal));
         }
         if let Some(stops) = &config.requires.stops {
-            options.stop_text = stops.value.0 == Stops::Text;
-            self.write("requires.stops", string(&name(&stops.value.0)), self.place(stops));
+            options.is_stop_message_failure = stops.value.0 == Stops::Text;
+            self.record_setting("requires.stops", toml_string(&value_name(&stops.value.0)), self.location_text(stops));
         }
         Ok(options)
     }
@@ -137,25 +138,25 @@ impl SettingsMerge<'_> {
     /// are any.
     pub(super) fn facts(&mut self, config: &Config) -> anyhow::Result<Vec<StatedFact>> {
         let Some(assume) = &config.facts.assume else { return Ok(Vec::new()) };
-        let texts: Vec<String> = assume.value.iter().map(|fact| string(&fact.value)).collect();
-        self.write("facts.assume", format!("[{}]", texts.join(", ")), self.place(assume));
+        let texts: Vec<String> = assume.value.iter().map(|fact| toml_string(&fact.value)).collect();
+        self.record_setting("facts.assume", format!("[{}]", texts.join(", ")), self.location_text(assume));
         let parse = |fact: &Located<String>| {
-            StatedFact::parse(&fact.value, self.place(fact)).map_err(|message| self.error(fact, &message))
+            StatedFact::parse(&fact.value, self.location_text(fact)).map_err(|message| self.error(fact, &message))
         };
         assume.value.iter().map(parse).collect()
     }
 
     /// Returns the configured data files, each with the program that reads it. `--show-settings` lists the data files
     /// only if the configuration file has any.
-    pub(super) fn data(&mut self, config: &Config, directory: &Path) -> Vec<DataSettings> {
+    pub(super) fn data_files(&mut self, config: &Config, directory: &Path) -> Vec<DataSettings> {
         let mut data_files = Vec::new();
         for (typed, sources) in &config.inputs {
-            let (name, path) = split(&typed.value);
-            let below = |path: &Path| paths::resolved(&directory.join(path));
+            let (name, path) = split_argument(&typed.value);
+            let below = |path: &Path| paths::normalised(&directory.join(path));
             let name = name.map(str::to_owned);
             data_files.push(DataSettings { name, path: below(Path::new(path)), sources: below(&sources.value) });
-            let key = format!("inputs.{}", string(&typed.value));
-            self.write(&key, string(&sources.value.display().to_string()), self.place(sources));
+            let key = format!("inputs.{}", toml_string(&typed.value));
+            self.record_setting(&key, toml_string(&sources.value.display().to_string()), self.location_text(sources));
         }
         data_files
     }
@@ -176,8 +177,12 @@ impl SettingsMerge<'_> {
                 }
                 assignments.push((spelling, &axis.value));
             }
-            let texts: Vec<String> = names.iter().map(|name| string(&name.value)).collect();
-            self.write(&format!("axes.{}", string(&axis.value)), format!("[{}]", texts.join(", ")), self.place(axis));
+            let texts: Vec<String> = names.iter().map(|name| toml_string(&name.value)).collect();
+            self.record_setting(
+                &format!("axes.{}", toml_string(&axis.value)),
+                format!("[{}]", texts.join(", ")),
+                self.location_text(axis),
+            );
             stated_axes.push((axis.value.clone(), names.iter().map(|name| name.value.clone()).collect()));
         }
         Ok(stated_axes)
@@ -187,16 +192,16 @@ impl SettingsMerge<'_> {
     /// sets it, because the default is unlimited.
     pub(super) fn line_length(&mut self, file: &Option<Located<NonZeroUsize>>) -> Option<usize> {
         let setting = file.as_ref()?;
-        let from = self.place(setting);
-        self.write("line-length", setting.value.to_string(), from);
+        let from = self.location_text(setting);
+        self.record_setting("line-length", setting.value.to_string(), from);
         Some(setting.value.get())
     }
 
     /// Merges the URL of the rule pages. `--show-settings` lists it only if the configuration file sets it.
     pub(super) fn rule_url(&mut self, file: &Option<Located<RuleUrl>>) -> Option<String> {
         let setting = file.as_ref()?;
-        let from = self.place(setting);
-        self.write("rule-url", string(&setting.value.0), from);
+        let from = self.location_text(setting);
+        self.record_setting("rule-url", toml_string(&setting.value.0), from);
         Some(setting.value.0.clone())
     }
 
@@ -212,19 +217,19 @@ impl SettingsMerge<'_> {
         if !flags.is_empty() {
             from.push("command line".to_owned());
         }
-        from.extend(file.as_ref().map(|setting| self.place(setting)));
+        from.extend(file.as_ref().map(|setting| self.location_text(setting)));
         if from.is_empty() {
             from.push("default".to_owned());
         }
         let items: Vec<T> = flags.into_iter().chain(file.map(|setting| setting.value).unwrap_or_default()).collect();
         let texts: Vec<String> = items.iter().map(text).collect();
-        self.write(key, format!("[{}]", texts.join(", ")), from.join(" and "));
+        self.record_setting(key, format!("[{}]", texts.join(", ")), from.join(" and "));
         items
     }
 
     pub(super) fn fixed_line_length(&mut self, flag: Option<FixedLineLength>, config: &Config) -> FixedLineLength {
         let file = config.fixed_line_length.as_ref().map(|length| length.as_ref().map(|length| length.0));
-        self.one("fixed-line-length", flag, file, FixedLineLength::Auto, line_length_text)
+        self.single_value("fixed-line-length", flag, file, FixedLineLength::Auto, line_length_text)
     }
 
     /// Merges the include directories. The directories in the configuration file are relative to that file, but are
@@ -236,19 +241,19 @@ impl SettingsMerge<'_> {
         directory: &Path,
     ) -> Vec<PathBuf> {
         let working_directory = std::env::current_dir().unwrap_or_default();
-        let relative_path = |path: &PathBuf| paths::below(&working_directory, &directory.join(path));
+        let relative_path = |path: &PathBuf| paths::strip_root(&working_directory, &directory.join(path));
         let file = config
             .include_paths
             .as_ref()
             .map(|list| list.as_ref().map(|list| list.iter().map(relative_path).collect()));
-        self.list("include-paths", flags, file, |path| string(&paths::text(path)))
+        self.list("include-paths", flags, file, |path| toml_string(&paths::text(path)))
     }
 
     pub(super) fn max_configurations(&mut self, is_primary_only: bool, config: &Config) -> usize {
         let flag = is_primary_only.then_some(AnalysedBranches::Primary);
         let branches = self.choice("branches", flag, &config.branches, AnalysedBranches::All);
         let file = config.max_configurations.as_ref().map(|count| count.as_ref().map(|count| count.get()));
-        let count = self.one("max-configurations", None, file, DEFAULT_MAX_CONFIGURATIONS, usize::to_string);
+        let count = self.single_value("max-configurations", None, file, DEFAULT_MAX_CONFIGURATIONS, usize::to_string);
         if branches == AnalysedBranches::All { count } else { 0 }
     }
 
@@ -264,54 +269,61 @@ impl SettingsMerge<'_> {
         let (path, from) = match (flag, configured.zip(self.file)) {
             (None, None) => return Ok(None),
             (Some(path), _) => (path, "command line".to_owned()),
-            (None, Some((setting, _))) if setting.value == Path::new(NO_FILE) => (NO_FILE.into(), self.place(setting)),
+            (None, Some((setting, _))) if setting.value == Path::new(NO_FILE) => {
+                (NO_FILE.into(), self.location_text(setting))
+            }
             (None, Some((setting, file))) => {
                 let working_directory = std::env::current_dir().unwrap_or_default();
-                let path = paths::below(&working_directory, &file.directory.join(&setting.value));
+                let path = paths::strip_root(&working_directory, &file.directory.join(&setting.value));
                 let refusal = format!("this file is hidden or lies outside of the project: pass it to --{key}");
-                ensure!(file.is_choice(&setting.span) || roots.enclose(&path), self.error(setting, &refusal));
-                (path, self.place(setting))
+                ensure!(file.is_from_user(&setting.span) || roots.contains(&path), self.error(setting, &refusal));
+                (path, self.location_text(setting))
             }
         };
-        self.write(key, string(&paths::text(&path)), from);
+        self.record_setting(key, toml_string(&paths::text(&path)), from);
         Ok(Some(path))
     }
 
     /// Returns the build description, and the directories from which source may be read. The include paths of a
     /// compilation database are trusted like `-I` only if the user named the database.
-    pub(super) fn build(
+    pub(super) fn build_and_roots(
         &mut self,
         named_paths: &[PathBuf],
         flags: &Flags,
         config: &Config,
         directory: &Path,
     ) -> anyhow::Result<(BuildDescription, SourceRoots)> {
-        let roots = self.roots(named_paths, flags, directory, Vec::new());
+        let roots = self.source_roots(named_paths, flags, directory, Vec::new());
         let configured = config.compile_commands.as_ref();
         let database = self.path("compile-commands", flags.compile_commands.clone(), configured, &roots)?;
         let is_chosen = flags.compile_commands.is_some()
-            || configured.zip(self.file).is_some_and(|(setting, file)| file.is_choice(&setting.span));
-        let build = build::describe(&searched_directories(named_paths, &roots, false), database.as_deref(), &roots)?;
-        self.refused.extend(build.warnings.iter().cloned());
+            || configured.zip(self.file).is_some_and(|(setting, file)| file.is_from_user(&setting.span));
+        let build = build::read_build_description(
+            &searched_directories(named_paths, &roots, false),
+            database.as_deref(),
+            &roots,
+        )?;
+        self.warnings.extend(build.warnings.iter().cloned());
         if let (None, Some(path)) = (&database, build.databases.first()) {
-            self.write("compile-commands", string(&paths::text(path)), "found".to_owned());
+            self.record_setting("compile-commands", toml_string(&paths::text(path)), "found".to_owned());
         }
         let trusted = if is_chosen { build.include_directories() } else { Vec::new() };
-        Ok((build, self.roots(named_paths, flags, directory, trusted)))
+        Ok((build, self.source_roots(named_paths, flags, directory, trusted)))
     }
 
     /// Returns the directories from which sources may be read. The command line and an explicitly named configuration
     /// file are trusted. A configuration file that was found by searching is not trusted, because it may have come with
     /// the sources.
-    fn roots(
+    fn source_roots(
         &self,
         named_paths: &[PathBuf],
         flags: &Flags,
         directory: &Path,
         build_directories: Vec<PathBuf>,
     ) -> SourceRoots {
-        let chosen =
-            |file: &'_ &ConfigFile| file.config.include_paths.as_ref().is_some_and(|list| file.is_choice(&list.span));
+        let chosen = |file: &'_ &ConfigFile| {
+            file.config.include_paths.as_ref().is_some_and(|list| file.is_from_user(&list.span))
+        };
         let include_setting = self.file.filter(chosen).and_then(|file| file.config.include_paths.as_ref());
         let configured_directories =
             include_setting.into_iter().flat_map(|list| list.value.iter().map(|path| directory.join(path)));
@@ -322,42 +334,42 @@ impl SettingsMerge<'_> {
     }
 
     /// Returns the exclusion globs of the configuration file.
-    pub(super) fn excluded(&mut self, flags: &[String], config: &Config) -> anyhow::Result<Vec<String>> {
+    pub(super) fn exclusion_globs(&mut self, flags: &[String], config: &Config) -> anyhow::Result<Vec<String>> {
         let globs = config.exclude.iter().flat_map(|list| &list.value);
         globs.clone().try_for_each(|glob| self.check_glob(glob))?;
         let excluded: Vec<String> = globs.map(|glob| glob.value.clone()).collect();
         let file = config.exclude.as_ref().map(|list| list.as_ref().map(|_| excluded.clone()));
-        self.list("exclude", flags.to_vec(), file, |text| string(text));
+        self.list("exclude", flags.to_vec(), file, |text| toml_string(text));
         Ok(excluded)
     }
 
     /// Returns the severities that the configuration file sets.
     pub(super) fn levels(&mut self, config: &Config, directory: &Path) -> anyhow::Result<Levels> {
         let mut levels = Levels::default();
-        self.rules(&config.rules)?.into_iter().for_each(|(rule, level)| levels.set(rule, level));
+        self.rule_levels(&config.rules)?.into_iter().for_each(|(rule, level)| levels.set(rule, level));
         for table in config.files.iter().filter(|table| !table.rules.is_empty()) {
             self.check_glob(&table.glob)?;
-            let rules = self.rules(&table.rules)?;
+            let rules = self.rule_levels(&table.rules)?;
             levels
-                .set_in(directory, &table.glob.value, rules)
+                .set_for_glob(directory, &table.glob.value, rules)
                 .map_err(|error| self.error(&table.glob, &error.to_string()))?;
         }
         if !config.rules.is_empty() {
-            self.write("\n[rules]", String::new(), String::new());
+            self.record_setting("\n[rules]", String::new(), String::new());
         }
         for (rule_name, level) in &config.rules {
-            let from = self.place(rule_name);
-            self.write(&string(&rule_name.value), string(&name(&level.value.0)), from);
+            let from = self.location_text(rule_name);
+            self.record_setting(&toml_string(&rule_name.value), toml_string(&value_name(&level.value.0)), from);
         }
         Ok(levels)
     }
 
     /// Resolves a table of rules and levels.
-    fn rules(&self, table: &RuleTable) -> anyhow::Result<BTreeMap<&'static Rule, Level>> {
+    fn rule_levels(&self, table: &RuleTable) -> anyhow::Result<BTreeMap<&'static Rule, Level>> {
         let mut rules = BTreeMap::new();
         for (rule_name, level) in table.iter().filter(|(rule_name, _)| RULES.find_retired(&rule_name.value).is_none()) {
             let Some(rule) = RULES.find(&rule_name.value) else {
-                return Err(self.error(rule_name, &no_rule(&rule_name.value)));
+                return Err(self.error(rule_name, &unknown_rule_message(&rule_name.value)));
             };
             if rules.insert(rule, level.value.0).is_some() {
                 return Err(self.error(rule_name, &format!("rule {} ({}) is configured twice", rule.code, rule.name)));
@@ -367,12 +379,12 @@ impl SettingsMerge<'_> {
     }
 
     /// Returns the per-file overrides.
-    pub(super) fn forms(
+    pub(super) fn file_forms(
         &mut self,
         directory: PathBuf,
         tables: &[FilesTable],
         allowed: bool,
-    ) -> anyhow::Result<FileForms> {
+    ) -> anyhow::Result<PerFileSettings> {
         let mut overrides = Vec::new();
         for table in tables {
             let FilesTable { glob, form, fixed_line_length, types, define, rules, preprocess } = table;
@@ -383,63 +395,64 @@ impl SettingsMerge<'_> {
                     "this table sets nothing: add form, fixed-line-length, types, define, rules or preprocess";
                 return Err(self.error(glob, message));
             }
-            self.write("\n[[files]]", String::new(), String::new());
-            let from = self.place(glob);
-            self.write("glob", string(&glob.value), from);
+            self.record_setting("\n[[files]]", String::new(), String::new());
+            let from = self.location_text(glob);
+            self.record_setting("glob", toml_string(&glob.value), from);
             if let Some(form) = form {
-                let from = self.place(form);
-                self.write("form", string(&name(&form.value.0)), from);
+                let from = self.location_text(form);
+                self.record_setting("form", toml_string(&value_name(&form.value.0)), from);
             }
             if let Some(length) = fixed_line_length {
-                let from = self.place(length);
-                self.write("fixed-line-length", line_length_text(&length.value.0), from);
+                let from = self.location_text(length);
+                self.record_setting("fixed-line-length", line_length_text(&length.value.0), from);
             }
             for (key, list) in [("types", types), ("define", define)] {
                 if let Some(list) = list {
-                    let texts: Vec<String> = list.value.iter().map(|text| string(text)).collect();
-                    let from = self.place(list);
-                    self.write(key, format!("[{}]", texts.join(", ")), from);
+                    let texts: Vec<String> = list.value.iter().map(|text| toml_string(text)).collect();
+                    let from = self.location_text(list);
+                    self.record_setting(key, format!("[{}]", texts.join(", ")), from);
                 }
             }
             if let Some((first, _)) = rules.first_key_value() {
                 let text = |(rule_name, level): (&Located<String>, &Located<EnumValue<Level>>)| {
-                    format!("{} = {}", string(&rule_name.value), string(&name(&level.value.0)))
+                    format!("{} = {}", toml_string(&rule_name.value), toml_string(&value_name(&level.value.0)))
                 };
                 let texts: Vec<String> = rules.iter().map(text).collect();
-                let from = self.place(first);
-                self.write("rules", format!("{{ {} }}", texts.join(", ")), from);
+                let from = self.location_text(first);
+                self.record_setting("rules", format!("{{ {} }}", texts.join(", ")), from);
             }
-            let expansion = preprocess.as_ref().map(|command| self.command(command, allowed)).transpose()?.flatten();
+            let expansion =
+                preprocess.as_ref().map(|command| self.expansion_command(command, allowed)).transpose()?.flatten();
             let owned =
                 |list: &Option<Located<Vec<String>>>| list.as_ref().map_or_else(Vec::new, |list| list.value.clone());
-            overrides.push(SpecialFiles {
-                types: owned(types),
+            overrides.push(GlobOverrides {
+                type_macros: owned(types),
                 defines: owned(define),
                 expansion,
                 glob: glob.value.clone(),
-                form: form.as_ref().map(|form| form.value.0.choice()),
+                form: form.as_ref().map(|form| form.value.0.form_choice()),
                 fixed_line_length: fixed_line_length.as_ref().map(|length| length.value.0),
             });
         }
-        FileForms::new(directory, overrides)
+        PerFileSettings::new(directory, overrides)
             .map_err(|(number, error)| self.error(&tables[number].glob, &error.to_string()))
     }
 
     /// Returns the external command that preprocesses files, if running it is allowed.
-    fn command(&mut self, text: &Located<String>, allowed: bool) -> anyhow::Result<Option<ExpansionCommand>> {
-        let may_run = allowed || self.file.is_some_and(|file| file.is_choice(&text.span));
+    fn expansion_command(&mut self, text: &Located<String>, allowed: bool) -> anyhow::Result<Option<ExpansionCommand>> {
+        let may_run = allowed || self.file.is_some_and(|file| file.is_from_user(&text.span));
         let Some(command) = ExpansionCommand::new(&text.value) else {
             return Err(self.error(text, "the command is empty"));
         };
-        let from = self.place(text);
+        let from = self.location_text(text);
         if !may_run {
             let refused = format!(
                 "{from}: '{}' was not run, so its files are read unexpanded; to run it, use `--allow-commands` or pass the configuration file to `--config`",
                 text.value
             );
-            self.refused.push(refused);
+            self.warnings.push(refused);
         }
-        self.write("preprocess", string(&text.value), from);
+        self.record_setting("preprocess", toml_string(&text.value), from);
         Ok(may_run.then_some(command))
     }
 
@@ -452,7 +465,7 @@ impl SettingsMerge<'_> {
 /// directory that is outside these projects.
 pub(super) fn searched_directories(named_paths: &[PathBuf], roots: &SourceRoots, is_isolated: bool) -> Vec<PathBuf> {
     let mut directories = if is_isolated { Vec::new() } else { roots.projects().to_vec() };
-    for directory in named_paths.iter().filter(|path| path.is_dir()).map(|path| paths::real(path)) {
+    for directory in named_paths.iter().filter(|path| path.is_dir()).map(|path| paths::canonical(path)) {
         if !directories.iter().any(|ancestor| directory.starts_with(ancestor)) {
             directories.push(directory);
         }
@@ -461,8 +474,8 @@ pub(super) fn searched_directories(named_paths: &[PathBuf], roots: &SourceRoots,
 }
 
 /// Returns the error message for a word that is not a rule's code, name or code prefix.
-fn no_rule(word: &str) -> String {
-    let hint = match nearest(word, &RULES.words()) {
+fn unknown_rule_message(word: &str) -> String {
+    let hint = match nearest_word(word, &RULES.codes_and_names()) {
         Some(suggestion) => format!("did you mean '{suggestion}'?"),
         None => "`camfort-rs explain` lists the rules".to_owned(),
     };
@@ -471,12 +484,12 @@ fn no_rule(word: &str) -> String {
 
 /// Turns off the ignored rules and, if any are selected, all rules that are not selected. A rule that is selected by
 /// its full code or name is on, whatever the configuration says.
-pub(super) fn select(levels: &mut Levels, selected: &[String], ignored: &[String]) -> anyhow::Result<()> {
+pub(super) fn apply_rule_selection(levels: &mut Levels, selected: &[String], ignored: &[String]) -> anyhow::Result<()> {
     let rules = |option: &str, words: &[String]| -> anyhow::Result<Vec<&'static Rule>> {
         let mut rules = Vec::new();
         for word in words.iter().filter(|word| RULES.find_retired(word).is_none()) {
             let matching = RULES.select(word);
-            ensure!(!matching.is_empty(), "--{option}: {}", no_rule(word));
+            ensure!(!matching.is_empty(), "--{option}: {}", unknown_rule_message(word));
             rules.extend(matching);
         }
         Ok(rules)
@@ -491,14 +504,14 @@ pub(super) fn select(levels: &mut Levels, selected: &[String], ignored: &[String
 }
 
 /// Formats text as a TOML string.
-pub(super) fn string(text: &str) -> String {
+pub(super) fn toml_string(text: &str) -> String {
     toml::Value::String(text.to_owned()).to_string()
 }
 
 fn line_length_text(length: &FixedLineLength) -> String {
     match length {
-        FixedLineLength::Auto => string("auto"),
-        FixedLineLength::Unlimited => string("none"),
+        FixedLineLength::Auto => toml_string("auto"),
+        FixedLineLength::Unlimited => toml_string("none"),
         FixedLineLength::Columns(columns) => columns.to_string(),
     }
 }

@@ -66,11 +66,11 @@ struct BaselineUse {
     file: PathBuf,
     is_to_be_written: bool,
     known: Baseline,
-    found: Mutex<Found>,
+    current: Mutex<CurrentFindings>,
 }
 
 #[derive(Debug, Default)]
-struct Found {
+struct CurrentFindings {
     /// The analysed files and their included files, named as in the baseline.
     files: BTreeSet<String>,
     /// The findings of the analysed files, both known and new.
@@ -157,7 +157,7 @@ impl KnownFindings {
 
 impl BaselineUse {
     fn open(file: &Path, is_to_be_written: bool) -> anyhow::Result<Self> {
-        let (directory, name) = (paths::resolved(&file.join("..")), file.display());
+        let (directory, name) = (paths::normalised(&file.join("..")), file.display());
         ensure!(is_to_be_written || file.exists(), "cannot read the baseline '{name}': --write-baseline creates it");
         // Reading the old file first also keeps a configuration from having any other file overwritten.
         let baseline = match is_to_be_written && file.metadata().map_or(0, |old| old.len()) == 0 {
@@ -170,20 +170,20 @@ impl BaselineUse {
                 Baseline::parse(&text, &directory).with_context(|| format!("'{name}'"))?
             }
         };
-        Ok(BaselineUse { file: file.to_path_buf(), is_to_be_written, known: baseline, found: Mutex::default() })
+        Ok(BaselineUse { file: file.to_path_buf(), is_to_be_written, known: baseline, current: Mutex::default() })
     }
 
     fn apply(&self, texts: &SourceTexts, findings: &mut Vec<Finding>) {
-        let mut current_run = self.found.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut current_run = self.current.lock().unwrap_or_else(PoisonError::into_inner);
         current_run.files.extend(texts.all().iter().map(|text| self.known.path_text(&text.path)));
-        current_run.findings.extend(self.known.describe(texts, findings));
+        current_run.findings.extend(self.known.entries_for(texts, findings));
         if self.is_to_be_written { findings.clear() } else { self.known.remove_known(texts, findings) }
     }
 
     /// Ends a run of a command. The run says nothing about the entries of files and rules that it did not check.
     /// Returns a sentence for the user, which is empty if the baseline played no part.
     fn close(&self, command: &str, levels: &Levels, failed: bool) -> anyhow::Result<String> {
-        let current_run = self.found.lock().unwrap_or_else(PoisonError::into_inner);
+        let current_run = self.current.lock().unwrap_or_else(PoisonError::into_inner);
         let file = self.file.display();
         let source = |entry: &KnownFinding| self.file.with_file_name(&entry.path);
         let was_checked = |entry: &KnownFinding| {

@@ -27,10 +27,10 @@ pub(super) fn start_log() -> anyhow::Result<()> {
 
 /// Installs the process-wide handlers. A terminating signal first removes the temporary files, an abort exits with the
 /// failure status, and an internal error prints one line on standard error.
-pub(super) fn prepare() {
+pub(super) fn install_handlers() {
     panic::set_hook(Box::new(report_internal_error));
     #[cfg(unix)]
-    unix::prepare();
+    unix::install_signal_handlers();
 }
 
 /// Prints an internal error without a backtrace. A backtrace needs memory, and if memory has run out, the standard
@@ -59,10 +59,10 @@ mod unix {
     use camfort_diagnostics::edit::remove_temporary_files;
 
     /// Installs the signal handlers. The run continues without them if the system refuses.
-    pub(super) fn prepare() {
+    pub(super) fn install_signal_handlers() {
         // A failed allocation aborts the process, in Rust and in Z3.
         let _ = register_conditional_shutdown(SIGABRT, Exit::Failure as i32, Arc::new(AtomicBool::new(true)));
-        let ignored = ignored();
+        let ignored = ignored_signals();
         let ends = [SIGINT, SIGQUIT, SIGTERM, SIGHUP].into_iter().filter(|signal| ignored & (1 << (signal - 1)) == 0);
         let Ok(mut signals) = Signals::new(ends) else { return };
         let wait = move || {
@@ -77,7 +77,7 @@ mod unix {
 
     /// Returns the signals that the parent process has set to be ignored, as `nohup` and shells do. Bit 0 is signal 1.
     /// Only Linux provides this set without unsafe code.
-    fn ignored() -> u64 {
+    fn ignored_signals() -> u64 {
         let status = fs::read_to_string("/proc/self/status").unwrap_or_default();
         let mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
         mask.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok()).unwrap_or(0)

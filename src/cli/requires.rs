@@ -88,7 +88,7 @@ struct RequiresTask {
 #[derive(Debug)]
 struct SchemaPrinting {
     approximate: bool,
-    found: Mutex<BTreeMap<PathBuf, String>>,
+    schema_by_file: Mutex<BTreeMap<PathBuf, String>>,
 }
 
 impl Task for RequiresTask {
@@ -97,7 +97,7 @@ impl Task for RequiresTask {
 
     /// Returns `false` if an entry procedure is selected, because its lookup needs results that the task collects
     /// during the run.
-    fn is_repeatable(&self) -> bool {
+    fn is_replayable(&self) -> bool {
         self.selection.entry.is_none()
     }
 
@@ -105,7 +105,7 @@ impl Task for RequiresTask {
         self.options.clone()
     }
 
-    fn act(
+    fn process_file(
         &self,
         session: &Session<'_, Requires>,
         view: &FileView<'_>,
@@ -114,7 +114,7 @@ impl Task for RequiresTask {
         let mut outcome = session.analyse(view);
         let mut findings = std::mem::take(&mut outcome.findings);
         filter.apply(view, &mut findings, |session, view| session.analyse(view).findings);
-        let unparsed_statements = view.not_understood();
+        let unparsed_statements = view.unparsed_statements();
         let file = file_summary(view, &unparsed_statements);
         let (entries, counts) = self.selection.entries(&outcome);
         let summary = Summary::new(view, counts);
@@ -123,7 +123,7 @@ impl Task for RequiresTask {
                 outcome.procedures.iter().find(|procedure| Some(&procedure.name) == self.selection.entry.as_ref())
             {
                 let text = format!("{:#}\n", schema(procedure, printing.approximate));
-                let mut schemas = printing.found.lock().unwrap_or_else(PoisonError::into_inner);
+                let mut schemas = printing.schema_by_file.lock().unwrap_or_else(PoisonError::into_inner);
                 schemas.insert(view.path().to_path_buf(), text);
             }
             return FileOutcome { summary, ..FileOutcome::default() };
@@ -142,8 +142,8 @@ impl Task for RequiresTask {
         &self.output_settings
     }
 
-    fn closing(&self, summary: &Summary<RequirementCounts>, _: bool) -> String {
-        summary.sentence(&summary.counts.sentence())
+    fn closing_text(&self, summary: &Summary<RequirementCounts>, _: bool) -> String {
+        summary.sentence(&summary.counts.summary())
     }
 }
 
@@ -161,11 +161,14 @@ pub(super) fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> any
         source,
         output_options,
     } = arguments;
-    let flags =
-        Flags { primary_only: true, baseline: narrowing.baseline.clone(), ..run::flags(paths, source, output_options) };
-    let mut settings: Settings = run::settings(flags, paths, source)?;
+    let flags = Flags {
+        primary_only: true,
+        baseline: narrowing.baseline.clone(),
+        ..run::common_flags(paths, source, output_options)
+    };
+    let mut settings: Settings = run::load_settings(flags, paths, source)?;
     if *undocumented {
-        settings.stencils.levels.ask(&REQUIREMENT_UNDOCUMENTED, Level::Note);
+        settings.stencils.levels.set_if_unset(&REQUIREMENT_UNDOCUMENTED, Level::Note);
     }
     let contents = Contents::Entries(RequirementsEntry::NAME);
     let mut output_settings = OutputSettings::new(output_options, &settings, contents, *schema, false)?;
@@ -174,22 +177,22 @@ pub(super) fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> any
     }
     let entry = entry.as_ref().map(|entry| entry.to_ascii_lowercase());
     let options = RequireOptions { schema_entry: entry.clone().filter(|_| *schema), ..settings.require_options() };
-    let schema = schema.then(|| SchemaPrinting { approximate: *approximate, found: Mutex::default() });
+    let schema = schema.then(|| SchemaPrinting { approximate: *approximate, schema_by_file: Mutex::default() });
     // Output for programs is complete, and its counts say so.
     let is_complete = schema.is_some() || matches!(settings.format, Format::Json | Format::Jsonl);
     let lists_all = *lists_all || is_complete;
     let selection = RequirementSelection {
         entry,
-        inner_procedures: is_complete,
-        all: lists_all,
-        undecided: *undecided || lists_all,
+        lists_inner_procedures: is_complete,
+        lists_all,
+        lists_undecided: *undecided || lists_all,
     };
     let task = RequiresTask { options, narrowing: narrowing.clone(), output_settings, selection, schema };
     let exit = run::run(&task, settings, paths, output_options, false, terminal)?;
     if let (Some(printing), Some(entry)) = (&task.schema, &task.selection.entry)
         && !output_options.show_settings
     {
-        let schemas = printing.found.lock().unwrap_or_else(PoisonError::into_inner);
+        let schemas = printing.schema_by_file.lock().unwrap_or_else(PoisonError::into_inner);
         let Some(text) = schemas.values().next() else { bail!("procedure '{entry}' was not found") };
         terminal.print(text.as_bytes())?;
     }

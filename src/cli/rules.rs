@@ -39,7 +39,7 @@ mod tests {
 
     #[test]
     fn every_rule_has_words_of_its_own_and_texts() {
-        let words = RULES.words();
+        let words = RULES.codes_and_names();
         assert_eq!(words.iter().collect::<BTreeSet<_>>().len(), 2 * RULES.rules().count());
         let codes: Vec<&str> = RULES.rules().map(|rule| rule.code).collect();
         assert!(codes.chunk_by(|previous, next| previous[..1] == next[..1]).all(|list| list.is_sorted()));

@@ -13,8 +13,8 @@ use anyhow::{Context, bail};
 use camfort_diagnostics::counts::{Additive, counted};
 use camfort_diagnostics::render::quotation;
 use camfort_diagnostics::{
-    Causes, Contents, Document, Emitted, FileSummary, Finding, FindingCounts, GapPolicy, Location, Output, Palette,
-    Rendered, Report, Rule, Severity, rules,
+    Causes, Contents, Document, EmittedFile, FileSummary, Finding, FindingCounts, GapPolicy, Location, Output, Palette,
+    RenderedFile, Report, Rule, Severity, rules,
 };
 use camfort_project::analysis::{Analysis, Session};
 use camfort_project::program::Collector;
@@ -31,7 +31,7 @@ use super::log_commands::StreamSyntax;
 use super::narrowing::{FindingFilter, KnownFindings, NarrowingArguments};
 use super::settings::{ExitSettings, Settings};
 use super::summary::Summary;
-use super::terminal::{Progress, Terminal, coloured, coloured_notes};
+use super::terminal::{Progress, Terminal, is_stderr_coloured, is_stdout_coloured};
 use crate::RULES;
 
 /// The work that a command does on each file, and the way it prints the results.
@@ -44,7 +44,7 @@ pub(super) trait Task: Sync {
     fn options(&self) -> <Self::Analysis as Analysis>::Options;
     /// Analyses a file, and does the command's work on it, such as editing it. A task with [`Task::narrowing`] passes
     /// its findings through `filter`.
-    fn act(
+    fn process_file(
         &self,
         session: &Session<'_, Self::Analysis>,
         view: &FileView<'_>,
@@ -56,7 +56,7 @@ pub(super) trait Task: Sync {
     }
     /// Returns whether the printed output is all that the task produces, so that the output of an earlier run with the
     /// same inputs can stand in for it.
-    fn is_repeatable(&self) -> bool {
+    fn is_replayable(&self) -> bool {
         !self.output_settings().writes_files
     }
     fn output_settings(&self) -> &OutputSettings;
@@ -65,7 +65,7 @@ pub(super) trait Task: Sync {
         None
     }
     /// Inspects the discovered files before any work is done. An error stops the run.
-    fn inspect(&self, _files: &[PathBuf]) -> anyhow::Result<()> {
+    fn inspect_files(&self, _files: &[PathBuf]) -> anyhow::Result<()> {
         Ok(())
     }
     /// Lets the task preview its effect, and ask the user for approval, before any file is processed. An error stops
@@ -84,11 +84,11 @@ pub(super) trait Task: Sync {
         FileOutcome::default()
     }
     /// Returns the table of `--statistics`.
-    fn table(&self, summary: &Summary<Self::Counts>) -> String {
+    fn statistics_table(&self, summary: &Summary<Self::Counts>) -> String {
         summary.findings.table()
     }
     /// Returns the closing sentences. `failed` says whether a failure has been reported.
-    fn closing(&self, summary: &Summary<Self::Counts>, failed: bool) -> String;
+    fn closing_text(&self, summary: &Summary<Self::Counts>, failed: bool) -> String;
 }
 
 /// The result for one file.
@@ -96,9 +96,9 @@ pub(super) trait Task: Sync {
 pub(super) struct FileOutcome<C> {
     /// The rendered findings of the file and, if requested, its specifications and the reasons for missing
     /// specifications.
-    pub report: Rendered,
+    pub report: RenderedFile,
     /// The diff, or the edited text of standard input. The bytes keep the encoding of the source file.
-    pub data: Vec<u8>,
+    pub diff_or_text: Vec<u8>,
     /// The counts for the file, excluding the counts of findings, which are in `report`.
     pub summary: Summary<C>,
     /// Whether the file could not be read. The run has failed then, whatever the severity of the finding.
@@ -117,7 +117,7 @@ pub(super) struct OutputSettings {
     /// The results that are reported in addition to findings.
     pub contents: Contents,
     /// Whether standard output is reserved for the edited text or a diff.
-    pub prints_data: bool,
+    pub prints_diff_or_text: bool,
     /// The syntax of standard output, or `None` if it is the edited text of standard input, which must stay exact.
     pub syntax: Option<StreamSyntax>,
     /// Whether the command writes files. If so, the run continues even if standard output is closed.
@@ -136,7 +136,7 @@ impl OutputSettings {
         prints_data: bool,
         writes_files: bool,
     ) -> anyhow::Result<Self> {
-        if prints_data && !settings.format.is_for_people() {
+        if prints_data && !settings.format.is_human_readable() {
             bail!("standard output would mix the findings with the edited text or the diff");
         }
         let lowest_severity = match (options.quiet, options.verbose) {
@@ -147,16 +147,16 @@ impl OutputSettings {
             _ => Severity::Warning,
         };
         let in_colour = match (prints_data, &options.output_file) {
-            (true, _) => coloured_notes(options.color),
+            (true, _) => is_stderr_coloured(options.color),
             (false, Some(_)) => options.color == Color::Always,
-            (false, None) => coloured(options.color),
+            (false, None) => is_stdout_coloured(options.color),
         };
         let is_terminal = !prints_data && options.output_file.is_none() && io::stdout().is_terminal();
         let root = std::env::current_dir().unwrap_or_default();
-        let is_listed = options.verbose || settings.format.is_complete();
-        let summarised = unselected(&[&rules::INCLUDE_NOT_FOUND, &rules::MODULE_NOT_FOUND], options);
+        let is_listed = options.verbose || settings.format.includes_all_findings();
+        let summarised = unselected_rules(&[&rules::INCLUDE_NOT_FOUND, &rules::MODULE_NOT_FOUND], options);
         let output = Output {
-            gaps: GapPolicy { summarised, is_listed },
+            gaps: GapPolicy { summarised_rules: summarised, is_listed },
             format: settings.format,
             registry: RULES,
             levels: settings.stencils.levels.clone(),
@@ -167,14 +167,21 @@ impl OutputSettings {
             causes: Causes::default(),
         };
         let syntax = Some(settings.format.into());
-        Ok(OutputSettings { output, contents, prints_data, syntax, writes_files, verbose: options.verbose })
+        Ok(OutputSettings {
+            output,
+            contents,
+            prints_diff_or_text: prints_data,
+            syntax,
+            writes_files,
+            verbose: options.verbose,
+        })
     }
 
     /// Prints a part of the report. It goes to standard error if standard output is reserved for a diff or for edited
     /// source text.
     pub(super) fn print(&self, report: &str, terminal: &mut Terminal) -> anyhow::Result<()> {
-        if self.prints_data {
-            terminal.lines(report);
+        if self.prints_diff_or_text {
+            terminal.print_to_stderr(report);
         } else {
             terminal.print(report.as_bytes())?;
         }
@@ -183,13 +190,13 @@ impl OutputSettings {
 }
 
 /// Returns the rules that `--select` does not name.
-pub(super) fn unselected(rules: &[&'static Rule], options: &OutputArguments) -> Vec<&'static Rule> {
+pub(super) fn unselected_rules(rules: &[&'static Rule], options: &OutputArguments) -> Vec<&'static Rule> {
     let selected: Vec<&Rule> = options.select.iter().flat_map(|word| RULES.select(word)).collect();
     rules.iter().copied().filter(|rule| !selected.contains(rule)).collect()
 }
 
 /// Collects the options that all commands share and that determine settings.
-pub(super) fn flags(paths: &PathArguments, source: &SourceArguments, options: &OutputArguments) -> Flags {
+pub(super) fn common_flags(paths: &PathArguments, source: &SourceArguments, options: &OutputArguments) -> Flags {
     Flags {
         exclude: paths.exclude.globs.clone(),
         isolated: paths.isolated,
@@ -203,8 +210,8 @@ pub(super) fn flags(paths: &PathArguments, source: &SourceArguments, options: &O
 }
 
 /// Combines the command-line flags with the configuration file that applies to the paths.
-pub(super) fn settings(flags: Flags, paths: &PathArguments, source: &SourceArguments) -> anyhow::Result<Settings> {
-    Settings::load(&paths.named(), flags, &source.config)
+pub(super) fn load_settings(flags: Flags, paths: &PathArguments, source: &SourceArguments) -> anyhow::Result<Settings> {
+    Settings::load(&paths.named_paths(), flags, &source.config)
 }
 
 /// Runs a task over the named files. `always_table` prints the table of `--statistics` even without that option.
@@ -217,16 +224,18 @@ pub(super) fn run<T: Task>(
     terminal: &mut Terminal,
 ) -> anyhow::Result<Exit> {
     if options.show_settings {
-        terminal.print(settings.show().as_bytes())?;
+        terminal.print(settings.to_toml().as_bytes())?;
         return Ok(Exit::Clean);
     }
-    let read_known = |arguments| KnownFindings::new(arguments, settings.baseline.as_deref(), &paths.named());
+    let read_known = |arguments| KnownFindings::new(arguments, settings.baseline.as_deref(), &paths.named_paths());
     let known_findings = task.narrowing().map(read_known).transpose()?.unwrap_or_default();
-    terminal.write_to(options.output_file.as_deref(), task.output_settings().syntax)?;
-    settings.report_refused(terminal);
-    let driver = Driver::new(options.jobs.or_else(|| T::Analysis::HAS_DEPENDENCIES.then(Driver::with_spare_thread)?))?;
+    terminal.set_output(options.output_file.as_deref(), task.output_settings().syntax)?;
+    settings.report_warnings(terminal);
+    let driver =
+        Driver::new(options.jobs.or_else(|| T::Analysis::HAS_DEPENDENCIES.then(Driver::thread_count_with_spare)?))?;
     let roots = settings.source.roots.clone();
-    let exclusions = Exclusions::new(&settings.exclude, &settings.exclude_below, task.output_directory(), roots)?;
+    let exclusions =
+        Exclusions::new(&settings.exclude, &settings.configured_exclusions, task.output_directory(), roots)?;
     let from_stdin = paths.reads_stdin()?;
     let mut discovery = match from_stdin {
         true => DiscoveredFiles { files: vec![paths.stdin_name().to_path_buf()], ..DiscoveredFiles::default() },
@@ -242,18 +251,21 @@ pub(super) fn run<T: Task>(
         return show_files(&discovery, terminal);
     }
     if from_stdin {
-        let (name, text) = (paths.stdin_name().to_path_buf(), standard_input()?);
+        let (name, text) = (paths.stdin_name().to_path_buf(), read_standard_input()?);
         settings.source.files = settings.source.files.with_overlay(move |path| (path == name).then(|| text.clone()));
     }
-    task.inspect(&discovery.files)?;
+    task.inspect_files(&discovery.files)?;
     settings.source.omits_unused_declarations = !T::Analysis::NEEDS_UNUSED_DECLARATIONS;
     let mut cache = if paths.no_cache || from_stdin { None } else { RunCache::open(&mut settings) };
-    let rest = LazyCell::new(|| discovery::rest_of_projects(&discovery.files, &exclusions));
-    let is_repeatable = task.is_repeatable() && known_findings.digest().is_some() && discovery.unreadable.is_empty();
+    let rest = LazyCell::new(|| discovery::other_project_files(&discovery.files, &exclusions));
+    let is_repeatable = task.is_replayable() && known_findings.digest().is_some() && discovery.unreadable.is_empty();
     if let Some(cache) = cache.as_mut().filter(|_| is_repeatable) {
         let rest = (!paths.isolated).then(|| &*rest);
-        let streams = (coloured(options.color), coloured_notes(options.color), io::stdout().is_terminal());
-        if let Some(exit) = cache.repeat(&(&discovery.files, rest, streams, known_findings.digest()), terminal)? {
+        let streams =
+            (is_stdout_coloured(options.color), is_stderr_coloured(options.color), io::stdout().is_terminal());
+        if let Some(exit) =
+            cache.replay_or_record(&(&discovery.files, rest, streams, known_findings.digest()), terminal)?
+        {
             return Ok(exit);
         }
     }
@@ -263,15 +275,15 @@ pub(super) fn run<T: Task>(
     let mut run = Run { task, terminal, document, summary: Summary::default(), failed: false };
     let needs_whole_program = T::Analysis::NEEDS_WHOLE_PROGRAM;
     let sources = RunSources {
-        found: &discovery,
-        rest: &|| rest.clone(),
+        discovered: &discovery,
+        other_project_files: &|| rest.clone(),
         paths,
         exclusions: &exclusions,
         options: &settings.source,
         needs_whole_program,
         cache: cache.as_ref(),
     };
-    run.over_files(&sources, &known_findings, &driver, !options.quiet)?;
+    run.analyse_files(&sources, &known_findings, &driver, !options.quiet)?;
     let exit = run.close(options, &settings.exit, always_table)?;
     let baseline_note =
         known_findings.close(T::Analysis::NAME, &task.output_settings().output.levels, exit == Exit::Failure)?;
@@ -286,9 +298,9 @@ pub(super) fn run<T: Task>(
 
 /// The files of a run, and how to find and read the rest of their project.
 struct RunSources<'s> {
-    found: &'s DiscoveredFiles,
+    discovered: &'s DiscoveredFiles,
     /// Returns the files of the project that were not named on the command line.
-    rest: &'s dyn Fn() -> Vec<PathBuf>,
+    other_project_files: &'s dyn Fn() -> Vec<PathBuf>,
     paths: &'s PathArguments,
     exclusions: &'s Exclusions,
     options: &'s SourceOptions,
@@ -299,12 +311,20 @@ struct RunSources<'s> {
 
 impl RunSources<'_> {
     /// Indexes the project, as it is now or as it was in a revision. Calls `indexed` after each file.
-    fn project(&self, revision: Option<&Revision>, driver: &Driver, indexed: impl FnMut()) -> Project {
-        let RunSources { found: discovery, rest, paths, exclusions, options, needs_whole_program, cache } = *self;
+    fn index_project(&self, revision: Option<&Revision>, driver: &Driver, indexed: impl FnMut()) -> Project {
+        let RunSources {
+            discovered: discovery,
+            other_project_files: rest,
+            paths,
+            exclusions,
+            options,
+            needs_whole_program,
+            cache,
+        } = *self;
         let removed = |named_paths: &[PathBuf]| {
             revision.map(|old| old.removed_sources(named_paths, exclusions)).unwrap_or_default()
         };
-        let files = [discovery.files.clone(), removed(&paths.named())].concat();
+        let files = [discovery.files.clone(), removed(&paths.named_paths())].concat();
         let rest = || {
             let mut other_paths = rest();
             other_paths.extend(removed(options.roots.projects()).into_iter().filter(|file| !files.contains(file)));
@@ -318,8 +338,8 @@ impl RunSources<'_> {
         let mut options = revision.map_or_else(|| options.clone(), |old| old.source_options(options));
         let cache =
             cache.map(|cache| if revision.is_some() { cache.results_for(&mut options) } else { cache.results() });
-        let project = driver.project(&files, &files, options, other_files, cache.as_ref(), indexed);
-        project.owning(|path| exclusions.leave(&paths.paths, path)).with_cache(cache.as_ref())
+        let project = driver.build_project(&files, &files, options, other_files, cache.as_ref(), indexed);
+        project.retain_included(|path| exclusions.includes(&paths.paths, path)).with_cache(cache.as_ref())
     }
 }
 
@@ -362,8 +382,8 @@ fn show_files(discovery: &DiscoveredFiles, terminal: &mut Terminal) -> anyhow::R
 }
 
 /// Returns the exit status for these findings. `failed` says whether some requested work could not be done.
-pub(super) fn exit(failed: bool, findings: &FindingCounts, settings: &ExitSettings) -> Exit {
-    let counts = |severity| findings.of_severity(severity) > 0;
+pub(super) fn exit_status(failed: bool, findings: &FindingCounts, settings: &ExitSettings) -> Exit {
+    let counts = |severity| findings.count_with_severity(severity) > 0;
     let has_failing_findings = counts(Severity::Error) || (settings.error_on_warning && counts(Severity::Warning));
     match failed {
         true => Exit::Failure,
@@ -372,7 +392,7 @@ pub(super) fn exit(failed: bool, findings: &FindingCounts, settings: &ExitSettin
     }
 }
 
-fn standard_input() -> anyhow::Result<Vec<u8>> {
+fn read_standard_input() -> anyhow::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     io::stdin().lock().read_to_end(&mut bytes).context("standard input could not be read")?;
     Ok(bytes)
@@ -389,16 +409,16 @@ struct Run<'a, T: Task> {
 
 impl<T: Task> Run<'_, T> {
     /// Analyses the files in parallel, and prints their results in path order.
-    fn over_files(
+    fn analyse_files(
         &mut self,
         sources: &RunSources<'_>,
         known_findings: &KnownFindings,
         driver: &Driver,
         show_progress: bool,
     ) -> anyhow::Result<()> {
-        let (task, discovery) = (self.task, sources.found);
+        let (task, discovery) = (self.task, sources.discovered);
         for (path, reason) in &discovery.unreadable {
-            self.print(unreadable(task, path, reason))?;
+            self.print(unreadable_outcome(task, path, reason))?;
         }
         if discovery.files.is_empty() && discovery.unreadable.is_empty() {
             report_no_files(discovery, self.terminal);
@@ -407,23 +427,25 @@ impl<T: Task> Run<'_, T> {
         let visits = 2 + usize::from(sources.needs_whole_program);
         let mut progress = Progress::new(visits * discovery.files.len(), show_progress);
         let files = &discovery.files;
-        let project = sources.project(None, driver, || progress.advance(1));
+        let project = sources.index_project(None, driver, || progress.advance(1));
         if sources.needs_whole_program {
             progress.extend(project.all_paths().count() - project.paths().len());
         }
         let mut advance = || progress.advance(1);
-        let session = Session::prepared(Collector::parallel(&project, driver, &mut advance), task.options());
-        let base = known_findings.revision.as_ref().map(|revision| sources.project(Some(revision), driver, || ()));
-        let base_session =
-            base.as_ref().map(|base| Session::prepared(Collector::parallel(base, driver, &mut || ()), task.options()));
+        let session = Session::with_collector(Collector::parallel(&project, driver, &mut advance), task.options());
+        let base =
+            known_findings.revision.as_ref().map(|revision| sources.index_project(Some(revision), driver, || ()));
+        let base_session = base
+            .as_ref()
+            .map(|base| Session::with_collector(Collector::parallel(base, driver, &mut || ()), task.options()));
         let filter = known_findings.filter(&task.output_settings().output.levels, base_session);
-        progress.aside(|| task.approve(driver, &project, &session, files))?;
-        let act = |_: &PathBuf, view: &FileView<'_>| task.act(&session, view, &filter);
-        let ended = driver.each_file(&project, files, PathBuf::as_path, act, |path, outcome| {
+        progress.suspend(|| task.approve(driver, &project, &session, files))?;
+        let act = |_: &PathBuf, view: &FileView<'_>| task.process_file(&session, view, &filter);
+        let ended = driver.for_each_file(&project, files, PathBuf::as_path, act, |path, outcome| {
             progress.advance(1);
-            let outcome = outcome.unwrap_or_else(|failure| failed(task, path, &failure));
-            match progress.aside(|| self.print(outcome)) {
-                Ok(()) if self.terminal.output_closed() && !task.output_settings().writes_files => {
+            let outcome = outcome.unwrap_or_else(|failure| failure_outcome(task, path, &failure));
+            match progress.suspend(|| self.print(outcome)) {
+                Ok(()) if self.terminal.is_output_closed() && !task.output_settings().writes_files => {
                     ControlFlow::Break(Ok(()))
                 }
                 Ok(()) => ControlFlow::Continue(()),
@@ -437,9 +459,9 @@ impl<T: Task> Run<'_, T> {
 
     /// Prints and counts the result for one file.
     fn print(&mut self, outcome: FileOutcome<T::Counts>) -> anyhow::Result<()> {
-        let Emitted { text: report, findings } = self.document.add(outcome.report)?;
+        let EmittedFile { text: report, findings } = self.document.add(outcome.report)?;
         findings.iter().for_each(|finding| self.summary.findings.add(finding));
-        self.terminal.print(&outcome.data)?;
+        self.terminal.print(&outcome.diff_or_text)?;
         self.task.output_settings().print(&report, self.terminal)?;
         if self.task.output_settings().output.lowest_severity < Severity::Error {
             outcome.notes.iter().for_each(|note| self.terminal.note(&format!("note: {note}")));
@@ -461,46 +483,42 @@ impl<T: Task> Run<'_, T> {
         always_table: bool,
     ) -> anyhow::Result<Exit> {
         let Run { task, terminal, mut document, summary, failed } = self;
-        let coverage = summary.coverage.sentence(task.output_settings().output.gaps.is_listed);
-        let closing = format!("{coverage}\n{}", task.closing(&summary, failed));
+        let coverage = summary.coverage.summary(task.output_settings().output.gaps.is_listed);
+        let closing = format!("{coverage}\n{}", task.closing_text(&summary, failed));
         document.set_closing(&closing);
-        document.tail(|text| task.output_settings().print(text, terminal))?;
+        document.print_tail(|text| task.output_settings().print(text, terminal))?;
         // If the output was closed, the run may have ended early, and counts would mislead.
-        let is_complete = !terminal.output_closed() || task.output_settings().writes_files;
+        let is_complete = !terminal.is_output_closed() || task.output_settings().writes_files;
         if is_complete && (options.statistics || (always_table && !options.quiet)) {
-            terminal.lines(&task.table(&summary));
+            terminal.print_to_stderr(&task.statistics_table(&summary));
         }
         if is_complete && !options.quiet && summary.files > 0 {
-            terminal.lines(&closing);
+            terminal.print_to_stderr(&closing);
         }
-        Ok(exit(failed, &summary.findings, exit_settings))
+        Ok(exit_status(failed, &summary.findings, exit_settings))
     }
 }
 
 /// Returns the outcome for a file that could not be analysed.
-fn failed<T: Task>(task: &T, path: &Path, failure: &FileFailure) -> FileOutcome<T::Counts> {
+fn failure_outcome<T: Task>(task: &T, path: &Path, failure: &FileFailure) -> FileOutcome<T::Counts> {
     match failure {
-        FileFailure::Unreadable(reason) => unreadable(task, path, reason),
+        FileFailure::Unreadable(reason) => unreadable_outcome(task, path, reason),
         FileFailure::Internal => FileOutcome { failures: vec![failure.message(path)], ..FileOutcome::default() },
     }
 }
 
 /// Returns the outcome for a path that is missing or cannot be read.
-fn unreadable<T: Task>(task: &T, path: &Path, reason: &str) -> FileOutcome<T::Counts> {
+fn unreadable_outcome<T: Task>(task: &T, path: &Path, reason: &str) -> FileOutcome<T::Counts> {
     let start = LineColumn { line: 1, column: 1 };
     let location = Location { path: path.to_path_buf(), start, end: start };
     let message = format!("Cannot read '{}': {reason}", path.display());
     let findings = vec![Finding::new(&rules::UNREADABLE_FILE, location, message)];
     let mut outcome = FileOutcome { is_unreadable: true, ..FileOutcome::default() };
-    outcome.report = task.output_settings().output.render(Report::of_findings(path, None, findings));
+    outcome.report = task.output_settings().output.render(Report::from_findings(path, None, findings));
     outcome
 }
 
 /// Builds the summary of an analysed file.
 pub(super) fn file_summary<'v>(view: &'v FileView<'_>, unparsed_statements: &'v [(Span, String)]) -> FileSummary<'v> {
-    FileSummary {
-        form: view.tree().source.form,
-        statement_count: view.statement_count(),
-        not_understood: unparsed_statements,
-    }
+    FileSummary { form: view.tree().source.form, statement_count: view.statement_count(), unparsed_statements }
 }

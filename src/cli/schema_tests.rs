@@ -3,12 +3,12 @@
 use std::borrow::Cow;
 
 use camfort_diagnostics::Level;
-use camfort_diagnostics::documented::assert_made_from;
+use camfort_diagnostics::documented::assert_up_to_date;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 
 use super::choices::Choice;
 use super::config::Config;
-use super::config_values::{EnumValue, LineLength, Located, names};
+use super::config_values::{EnumValue, LineLength, Located, value_names};
 use crate::RULES;
 
 impl<T: JsonSchema> JsonSchema for Located<T> {
@@ -35,7 +35,7 @@ impl<T: Choice> JsonSchema for EnumValue<T> {
     }
 
     fn json_schema(_: &mut SchemaGenerator) -> Schema {
-        json_schema!({ "enum": names::<T>() })
+        json_schema!({ "enum": value_names::<T>() })
     }
 }
 
@@ -57,7 +57,7 @@ impl JsonSchema for LineLength {
 /// the standard spellings as completions.
 pub(super) fn rules_schema(generator: &mut SchemaGenerator) -> Schema {
     let level = EnumValue::<Level>::json_schema(generator);
-    let mut names = RULES.words();
+    let mut names = RULES.codes_and_names();
     names.extend(RULES.rules().flat_map(|rule| rule.aliases));
     names.extend(RULES.retired().iter().flat_map(|rule| [rule.code, rule.name]));
     let properties: serde_json::Map<String, serde_json::Value> =
@@ -72,11 +72,11 @@ fn schema() -> serde_json::Value {
 #[test]
 fn the_documented_schema_of_the_configuration_is_that_of_its_types() {
     let text = serde_json::to_string_pretty(&schema()).expect("a schema is JSON");
-    assert_made_from("schemas/camfort.schema.json", &(text + "\n"));
+    assert_up_to_date("schemas/camfort.schema.json", &(text + "\n"));
 }
 
 /// A configuration that sets every key to a valid value.
-const RIGHT: &str = r#"
+const VALID_CONFIG: &str = r#"
 form = "fixed"
 fixed-line-length = 132
 include-paths = ["include"]
@@ -128,7 +128,7 @@ assume = ["halo >= 1"]
 "#;
 
 /// Configuration lines that each contain one mistake.
-const WRONG: [&str; 22] = [
+const INVALID_LINES: [&str; 22] = [
     "frm = \"fixed\"",
     "form = \"fix\"",
     "form = 1",
@@ -160,13 +160,13 @@ fn program_and_schema_accept_the_same_settings() {
         let table: toml::Table = text.parse().expect("TOML");
         validator.is_valid(&serde_json::to_value(table).expect("JSON"))
     };
-    assert!(valid(RIGHT));
-    let config: Config = toml::from_str(RIGHT).expect("right");
+    assert!(valid(VALID_CONFIG));
+    let config: Config = toml::from_str(VALID_CONFIG).expect("right");
     let key_count = schema()["properties"].as_object().expect("an object").len();
-    let table: toml::Table = RIGHT.parse().expect("TOML");
+    let table: toml::Table = VALID_CONFIG.parse().expect("TOML");
     assert_eq!(table.len(), key_count, "every key is tried");
     assert_eq!((config.rules.len(), config.files.len()), (2, 1));
-    for line in WRONG {
+    for line in INVALID_LINES {
         assert!(!valid(line), "{line}");
         let read = toml::from_str::<Config>(line);
         // Names of rules are looked up later.

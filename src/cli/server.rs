@@ -30,7 +30,7 @@ pub(super) struct ServerArguments {
 pub(super) fn run(arguments: &ServerArguments) -> anyhow::Result<Exit> {
     let driver = Driver::new(None)?;
     let (connection, writer) = camfort_server::stdio()?;
-    let ended = camfort_server::serve(&connection, driver, &|roots| load(arguments, roots));
+    let ended = camfort_server::serve(&connection, driver, &|roots| load_settings(arguments, roots));
     // The writer thread ends when all senders have been dropped.
     drop(connection);
     let write_result = writer.join().map_err(|_| anyhow!("internal error while writing to the editor"));
@@ -40,20 +40,21 @@ pub(super) fn run(arguments: &ServerArguments) -> anyhow::Result<Exit> {
 }
 
 /// Loads the settings and files of the given folders.
-fn load(arguments: &ServerArguments, roots: &[PathBuf]) -> anyhow::Result<ServerSettings> {
+fn load_settings(arguments: &ServerArguments, roots: &[PathBuf]) -> anyhow::Result<ServerSettings> {
     let working_directory = [PathBuf::from(".")];
     let named_paths = if roots.is_empty() { &working_directory[..] } else { roots };
     let flags = Flags { exclude: arguments.exclude.globs.clone(), ..arguments.source.flags() };
     let settings = Settings::load(named_paths, flags, &arguments.source.config)?;
     let source = settings.source.clone();
-    let exclusions = Exclusions::new(&settings.exclude, &settings.exclude_below, None::<&Path>, source.roots.clone())?;
+    let exclusions =
+        Exclusions::new(&settings.exclude, &settings.configured_exclusions, None::<&Path>, source.roots.clone())?;
     // Without a folder, only open documents are analysed.
     let paths = discovery::find(roots, &exclusions).files;
     let assist =
         AssistOptions { check: settings.check_options(), marker: settings.marker, line_length: settings.line_length };
     let (lint, inputs) = (settings.lint_options(), settings.input_options());
     let StencilOptions { paper, rules, levels, .. } = settings.stencils;
-    let data = settings.data.clone();
-    let guard = Some(GuardSettings { exclusions, paper, rules, levels });
+    let data = settings.data_files.clone();
+    let guard = Some(GuardSettings { exclusions, paper_mode: paper, rules, levels });
     Ok(ServerSettings { source, paths, assist, lint, inputs, data, guard, baseline: settings.baseline })
 }

@@ -25,7 +25,9 @@ use camfort_stencil::{CheckOptions, InferOptions, StencilOptions};
 use super::arguments::{FormArgument, MarkerArgument};
 use super::config::{self, Config, ConfigFile, NO_FILE};
 use super::flags::Flags;
-use super::merge::{SettingLine, SettingsMerge, searched_directories, select, setting_lines_text, string};
+use super::merge::{
+    SettingLine, SettingsMerge, apply_rule_selection, searched_directories, setting_lines_text, toml_string,
+};
 use super::terminal::Terminal;
 use crate::RULES;
 use camfort_linter::LintOptions;
@@ -47,7 +49,7 @@ pub(super) struct Settings {
     /// The exclusion globs from the command line.
     pub exclude: Vec<String>,
     /// The directory of the configuration file, and its exclusion globs, which are relative to it.
-    pub exclude_below: (PathBuf, Vec<String>),
+    pub configured_exclusions: (PathBuf, Vec<String>),
     /// The file of known findings.
     pub baseline: Option<PathBuf>,
     /// Which computations must have a specification.
@@ -59,7 +61,7 @@ pub(super) struct Settings {
     /// The facts about sizes that the configuration states.
     pub facts: Vec<StatedFact>,
     /// Data files that `server` checks against programs.
-    pub data: Vec<DataSettings>,
+    pub data_files: Vec<DataSettings>,
     /// How results are printed.
     pub format: Format,
     /// The settings for the exit status.
@@ -68,7 +70,7 @@ pub(super) struct Settings {
     has_selection: bool,
     /// Warnings about the configuration file's commands that are not run, and about skipped parts of the build
     /// description.
-    refused: Vec<String>,
+    warnings: Vec<String>,
     lines: Vec<SettingLine>,
 }
 
@@ -94,7 +96,7 @@ impl Settings {
         for path in named_paths.iter().chain(&flags.include).chain(database) {
             refuse_escaping_links(path).with_context(|| format!("cannot read '{}'", path.display()))?;
         }
-        Settings::new(named_paths, flags, config::find(named_paths, config)?.as_ref())
+        Settings::new(named_paths, flags, config::find_config(named_paths, config)?.as_ref())
     }
 
     /// Combines the command line and the configuration file for a run over these paths. An `Err` describes a fault in
@@ -103,15 +105,15 @@ impl Settings {
         let default_config = Config::default();
         let config = file.map_or(&default_config, |file| &file.config);
         let directory = file.map(|file| file.directory.clone()).unwrap_or_default();
-        let mut merge = SettingsMerge { file, lines: Vec::new(), refused: Vec::new() };
+        let mut merge = SettingsMerge { file, lines: Vec::new(), warnings: Vec::new() };
 
         let form = merge.choice("form", flags.form, &config.form, FormArgument::Auto);
         let fixed_line_length = merge.fixed_line_length(flags.fixed_line_length, config);
-        let (build, roots) = merge.build(named_paths, &flags, config, &directory)?;
+        let (build, roots) = merge.build_and_roots(named_paths, &flags, config, &directory)?;
         let include_directories = merge.include_directories(flags.include, config, &directory);
-        let defines = merge.list("defines", flags.define, config.defines.clone(), |text| string(text));
+        let defines = merge.list("defines", flags.define, config.defines.clone(), |text| toml_string(text));
         let max_configurations = merge.max_configurations(flags.primary_only, config);
-        let exclude_below = (directory.clone(), merge.excluded(&flags.exclude, config)?);
+        let exclude_below = (directory.clone(), merge.exclusion_globs(&flags.exclude, config)?);
         let exclusions = Arc::new(Exclusions::new(&flags.exclude, &exclude_below, None, roots.clone())?);
         let headers = HeaderSearch::new(&searched_directories(named_paths, &roots, flags.isolated), exclusions);
         let baseline = merge.path("baseline", flags.baseline, config.baseline.as_ref(), &roots)?;
@@ -129,19 +131,19 @@ impl Settings {
         let lists_reads = matches!(format, Format::Json | Format::Jsonl);
         let error_on_warning = merge.switch("error-on-warning", flags.error_on_warning, &config.error_on_warning);
         let reports_harmless = merge.switch("report-harmless", false, &config.report_harmless);
-        let failures = merge.failures(config)?;
+        let failures = merge.failure_options(config)?;
         let facts = merge.facts(config)?;
-        let data = merge.data(config, &directory);
+        let data = merge.data_files(config, &directory);
         let axes = merge.axes(config)?;
         let mut levels = merge.levels(config, &directory)?;
         levels.set_reports_harmless(reports_harmless);
-        select(&mut levels, &flags.select, &flags.ignore)?;
-        let forms = merge.forms(directory.clone(), &config.files, flags.allow_commands)?;
+        apply_rule_selection(&mut levels, &flags.select, &flags.ignore)?;
+        let forms = merge.file_forms(directory.clone(), &config.files, flags.allow_commands)?;
 
         let source = SourceOptions {
-            form: form.choice(),
+            form: form.form_choice(),
             fixed_line_length,
-            forms,
+            per_file: forms,
             include_directories,
             defines,
             undefines: flags.undefine,
@@ -168,25 +170,25 @@ impl Settings {
             line_length,
             rule_url,
             exclude: flags.exclude,
-            exclude_below,
+            configured_exclusions: exclude_below,
             baseline: baseline.filter(|path| path.as_os_str() != NO_FILE),
             require,
             failures,
             axes,
             facts,
-            data,
+            data_files: data,
             format,
             exit: ExitSettings { error_on_warning, exit_zero: flags.exit_zero },
             has_selection: !flags.select.is_empty(),
-            refused: merge.refused,
+            warnings: merge.warnings,
             lines: merge.lines,
         })
     }
 
     /// Warns about each command in the configuration file that is not run, and each part of the build description that
     /// is skipped.
-    pub(super) fn report_refused(&self, terminal: &mut Terminal) {
-        self.refused.iter().for_each(|sentence| terminal.note(&format!("warning: {sentence}")));
+    pub(super) fn report_warnings(&self, terminal: &mut Terminal) {
+        self.warnings.iter().for_each(|sentence| terminal.note(&format!("warning: {sentence}")));
     }
 
     /// Returns the options of `infer`.
@@ -196,7 +198,7 @@ impl Settings {
             stencils: self.stencils.clone(),
             marker: self.marker,
             line_length: self.line_length,
-            narrowing,
+            filter: narrowing,
             neighbours_only: !self.stencils.paper,
         }
     }
@@ -211,7 +213,7 @@ impl Settings {
         let StencilOptions { solver, rules, levels, .. } = self.stencils.clone();
         ShapeOptions {
             solver,
-            possible: false,
+            report_possible: false,
             rules,
             levels,
             facts: self.facts.clone(),
@@ -230,7 +232,7 @@ impl Settings {
     pub(super) fn lint_options(&self) -> LintOptions {
         let mut levels = self.stencils.levels.clone();
         if !self.has_selection {
-            levels.ask(&CALL_ALWAYS_FAILS, Level::Off);
+            levels.set_if_unset(&CALL_ALWAYS_FAILS, Level::Off);
         }
         LintOptions {
             rules: self.stencils.rules,
@@ -248,7 +250,7 @@ impl Settings {
     }
 
     /// Formats all settings as an equivalent configuration file, with the origin of each in a comment.
-    pub(super) fn show(&self) -> String {
+    pub(super) fn to_toml(&self) -> String {
         setting_lines_text(&self.lines)
     }
 }

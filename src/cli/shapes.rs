@@ -4,7 +4,7 @@ use camfort_diagnostics::{Contents, Entry, Report, rules};
 use camfort_project::analysis::Session;
 use camfort_project::workspace::FileView;
 use camfort_shapes::forward::VerdictCounts;
-use camfort_shapes::{ListedProcedure, ShapeOptions, Shapes, ShapesOutcome, Shown};
+use camfort_shapes::{ListedProcedure, ListingOptions, ShapeOptions, Shapes, ShapesOutcome};
 use clap::Args;
 
 use super::Exit;
@@ -58,7 +58,7 @@ struct ShapesTask {
     options: ShapeOptions,
     narrowing: NarrowingArguments,
     output_settings: OutputSettings,
-    shown: Shown,
+    shown: ListingOptions,
 }
 
 impl Task for ShapesTask {
@@ -69,7 +69,7 @@ impl Task for ShapesTask {
         self.options.clone()
     }
 
-    fn act(
+    fn process_file(
         &self,
         session: &Session<'_, Shapes>,
         view: &FileView<'_>,
@@ -78,9 +78,9 @@ impl Task for ShapesTask {
         let ShapesOutcome { mut findings, counts, mut procedures } = session.analyse(view);
         filter.apply(view, &mut findings, |session, view| session.analyse(view).findings);
         let findings = flood::merge_repeats(findings);
-        let unparsed_statements = view.not_understood();
+        let unparsed_statements = view.unparsed_statements();
         let file = file_summary(view, &unparsed_statements);
-        procedures.iter_mut().for_each(|procedure| procedure.shown = self.shown);
+        procedures.iter_mut().for_each(|procedure| procedure.options = self.shown);
         let listing = self.shown.is_any().then_some((file, procedures));
         let report = Report { path: view.path(), texts: Some(view.all_texts()), findings, listing };
         let report = self.output_settings.output.render(report);
@@ -95,11 +95,11 @@ impl Task for ShapesTask {
         &self.output_settings
     }
 
-    fn table(&self, summary: &Summary<VerdictCounts>) -> String {
+    fn statistics_table(&self, summary: &Summary<VerdictCounts>) -> String {
         format!("{}{}\n", summary.findings.table(), summary.counts.sentence())
     }
 
-    fn closing(&self, summary: &Summary<VerdictCounts>, _: bool) -> String {
+    fn closing_text(&self, summary: &Summary<VerdictCounts>, _: bool) -> String {
         summary.sentence("")
     }
 }
@@ -107,13 +107,13 @@ impl Task for ShapesTask {
 /// Runs the command.
 pub(super) fn run(arguments: &ShapesArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let ShapesArguments { paths, possible, assumptions, undecided, narrowing, source, output_options } = arguments;
-    let listing_options = Shown { assumptions: *assumptions, undecided: *undecided };
-    let flags = Flags { baseline: narrowing.baseline.clone(), ..run::flags(paths, source, output_options) };
-    let settings = run::settings(flags, paths, source)?;
-    let options = ShapeOptions { possible: *possible, ..settings.shape_options() };
+    let listing_options = ListingOptions { assumptions: *assumptions, undecided: *undecided };
+    let flags = Flags { baseline: narrowing.baseline.clone(), ..run::common_flags(paths, source, output_options) };
+    let settings = run::load_settings(flags, paths, source)?;
+    let options = ShapeOptions { report_possible: *possible, ..settings.shape_options() };
     let contents = if listing_options.is_any() { Contents::Entries(ListedProcedure::NAME) } else { Contents::Findings };
     let mut output_settings = OutputSettings::new(output_options, &settings, contents, false, false)?;
-    output_settings.output.gaps.summarised.extend(run::unselected(rules::SYNTAX, output_options));
+    output_settings.output.gaps.summarised_rules.extend(run::unselected_rules(rules::SYNTAX, output_options));
     let task = ShapesTask { options, narrowing: narrowing.clone(), output_settings, shown: listing_options };
     run::run(&task, settings, paths, output_options, false, terminal)
 }

@@ -48,9 +48,9 @@ impl<A: Analysis> BaseSession<'_, A> {
             findings.iter().map(|new| VersionedFinding::new(new, view.all_texts(), current_line(new))).collect();
         // The fingerprint decides how many findings are new. Where several have the same rule and line text, the
         // position and the message decide which.
-        pair(&mut old, &mut new, |finding| (finding.identity, finding.line, finding.message));
-        pair(&mut old, &mut new, |finding| (finding.identity, finding.message));
-        pair(&mut old, &mut new, |finding| finding.identity);
+        pair_findings(&mut old, &mut new, |finding| (finding.identity, finding.line, finding.message));
+        pair_findings(&mut old, &mut new, |finding| (finding.identity, finding.message));
+        pair_findings(&mut old, &mut new, |finding| finding.identity);
         let is_old: Vec<bool> = new.iter().map(|finding| finding.is_paired).collect();
         let mut is_old = is_old.into_iter();
         findings.retain(|_| is_old.next() == Some(false));
@@ -76,7 +76,7 @@ impl<'f> VersionedFinding<'f> {
 
 /// Pairs old and new findings that have equal keys, one to one and in order. Findings that are already paired are
 /// skipped.
-fn pair<'f, K: Hash + Eq>(
+fn pair_findings<'f, K: Hash + Eq>(
     old: &mut [VersionedFinding<'f>],
     new: &mut [VersionedFinding<'f>],
     key: impl Fn(&VersionedFinding<'f>) -> K,
@@ -99,7 +99,7 @@ fn line_maps(old: &SourceTexts, new: &SourceTexts) -> HashMap<PathBuf, LineMap> 
     }
     let compare = |old: &SourceText| {
         let path: &Path = &old.path;
-        Some((path.to_path_buf(), LineMap::new(&lines(old), &lines(new.of_path(path)?))))
+        Some((path.to_path_buf(), LineMap::new(&lines(old), &lines(new.find_by_path(path)?))))
     };
     old.all().iter().filter_map(compare).collect()
 }

@@ -15,10 +15,10 @@ use super::arguments::Color;
 use super::log_commands::{EscapingWriter, StreamSyntax};
 
 /// The delay before a progress bar appears.
-const PATIENCE: Duration = Duration::from_secs(1);
+const PROGRESS_DELAY: Duration = Duration::from_secs(1);
 
 /// The maximum length in bytes of the output that is recorded for the cache. Longer output is not recorded.
-const MAX_TRANSCRIPT: usize = 32 << 20;
+const MAX_TRANSCRIPT_BYTES: usize = 32 << 20;
 
 /// Standard output and standard error. If standard output is closed early (`… | head`), further output is silently
 /// dropped. Commands to a CI runner are escaped on both streams.
@@ -42,8 +42,8 @@ pub(super) struct Transcript {
 
 #[derive(Debug, Serialize, Deserialize)]
 enum TranscriptPart {
-    Output(Vec<u8>),
-    Lines(String),
+    Stdout(Vec<u8>),
+    Stderr(String),
 }
 
 impl Terminal {
@@ -58,7 +58,7 @@ impl Terminal {
     /// # Errors
     ///
     /// When the file cannot be created.
-    pub(super) fn write_to(&mut self, file: Option<&Path>, syntax: Option<StreamSyntax>) -> anyhow::Result<()> {
+    pub(super) fn set_output(&mut self, file: Option<&Path>, syntax: Option<StreamSyntax>) -> anyhow::Result<()> {
         self.syntax = syntax;
         if let Some(path) = file {
             let new = NewFile::begin(path).with_context(|| format!("cannot write '{}'", path.display()))?;
@@ -80,7 +80,7 @@ impl Terminal {
     }
 
     /// Returns whether standard output has been closed by its reader.
-    pub(super) fn output_closed(&self) -> bool {
+    pub(super) fn is_output_closed(&self) -> bool {
         self.output_closed
     }
 
@@ -89,7 +89,7 @@ impl Terminal {
         if self.output_closed || bytes.is_empty() {
             return Ok(());
         }
-        self.transcribe(bytes.len(), || TranscriptPart::Output(bytes.to_vec()));
+        self.transcribe(bytes.len(), || TranscriptPart::Stdout(bytes.to_vec()));
         if let Some((_, file)) = &mut self.output_file {
             return file.write_all(bytes);
         }
@@ -107,13 +107,13 @@ impl Terminal {
     /// Writes a line to standard error, escaping control characters. Untrusted file names and configuration keys could
     /// otherwise control the terminal, or start a line that a CI system reads as a command.
     pub(super) fn note(&mut self, line: &str) {
-        self.lines(&printable(line));
+        self.print_to_stderr(&printable(line));
     }
 
     /// Writes lines that this program rendered, such as a report, to standard error. Write errors are ignored.
-    pub(super) fn lines(&mut self, text: &str) {
+    pub(super) fn print_to_stderr(&mut self, text: &str) {
         if !text.is_empty() {
-            self.transcribe(text.len(), || TranscriptPart::Lines(text.to_owned()));
+            self.transcribe(text.len(), || TranscriptPart::Stderr(text.to_owned()));
             let _ = writeln!(EscapingWriter::new(io::stderr().lock()), "{}", text.trim_end_matches('\n'));
         }
     }
@@ -137,16 +137,16 @@ impl Terminal {
     pub(super) fn replay(&mut self, transcript: &Transcript) -> io::Result<()> {
         for part in &transcript.parts {
             match part {
-                TranscriptPart::Output(bytes) => self.print(bytes)?,
-                TranscriptPart::Lines(_) if self.output_closed => {}
-                TranscriptPart::Lines(text) => self.lines(text),
+                TranscriptPart::Stdout(bytes) => self.print(bytes)?,
+                TranscriptPart::Stderr(_) if self.output_closed => {}
+                TranscriptPart::Stderr(text) => self.print_to_stderr(text),
             }
         }
         Ok(())
     }
 
     fn transcribe(&mut self, length: usize, part: impl FnOnce() -> TranscriptPart) {
-        self.transcript.take_if(|transcript| transcript.length + length > MAX_TRANSCRIPT);
+        self.transcript.take_if(|transcript| transcript.length + length > MAX_TRANSCRIPT_BYTES);
         if let Some(transcript) = &mut self.transcript {
             transcript.length += length;
             transcript.parts.push(part());
@@ -164,7 +164,7 @@ pub(super) fn is_interactive() -> bool {
 /// # Errors
 ///
 /// When the answer cannot be read.
-pub(super) fn confirmed(question: &str) -> io::Result<bool> {
+pub(super) fn confirm(question: &str) -> io::Result<bool> {
     let _ = write!(io::stderr().lock(), "{question} [y/N] ");
     let mut answer = String::new();
     io::stdin().read_line(&mut answer)?;
@@ -173,7 +173,7 @@ pub(super) fn confirmed(question: &str) -> io::Result<bool> {
 
 /// Returns whether human-readable standard output is coloured. It is if `--color` forces colours, or if it goes to a
 /// terminal that allows them.
-pub(super) fn coloured(choice: Color) -> bool {
+pub(super) fn is_stdout_coloured(choice: Color) -> bool {
     match choice {
         Color::Always => true,
         Color::Never => false,
@@ -182,7 +182,7 @@ pub(super) fn coloured(choice: Color) -> bool {
 }
 
 /// Returns whether standard error is coloured.
-pub(super) fn coloured_notes(choice: Color) -> bool {
+pub(super) fn is_stderr_coloured(choice: Color) -> bool {
     match choice {
         Color::Auto => anstream::AutoStream::choice(&io::stderr()) != anstream::ColorChoice::Never,
         choice => choice == Color::Always,
@@ -196,14 +196,14 @@ pub(super) struct Progress {
     total: u64,
     done: u64,
     bar: Option<ProgressBar>,
-    wanted: bool,
+    is_enabled: bool,
 }
 
 impl Progress {
     /// Creates a bar for `total` file visits.
     pub(super) fn new(total: usize, is_enabled: bool) -> Self {
         let is_enabled = is_enabled && io::stderr().is_terminal();
-        Progress { started: Instant::now(), total: total as u64, done: 0, bar: None, wanted: is_enabled }
+        Progress { started: Instant::now(), total: total as u64, done: 0, bar: None, is_enabled }
     }
 
     /// Adds visits of files to the total.
@@ -215,7 +215,7 @@ impl Progress {
     /// Advances the bar by some file visits.
     pub(super) fn advance(&mut self, files: usize) {
         self.done += files as u64;
-        if self.wanted && self.bar.is_none() && self.started.elapsed() > PATIENCE && self.done < self.total {
+        if self.is_enabled && self.bar.is_none() && self.started.elapsed() > PROGRESS_DELAY && self.done < self.total {
             let style = ProgressStyle::with_template("{bar:40} {percent} %{msg}, {eta} left");
             let bar = ProgressBar::new(self.total);
             self.bar = Some(match style {
@@ -229,14 +229,14 @@ impl Progress {
     }
 
     /// Shows a message after the percentage.
-    pub(super) fn describe(&self, text: impl FnOnce() -> String) {
+    pub(super) fn set_message(&self, text: impl FnOnce() -> String) {
         if let Some(bar) = &self.bar {
             bar.set_message(text());
         }
     }
 
     /// Hides the bar while a closure prints.
-    pub(super) fn aside<T>(&self, print: impl FnOnce() -> T) -> T {
+    pub(super) fn suspend<T>(&self, print: impl FnOnce() -> T) -> T {
         match &self.bar {
             Some(bar) => bar.suspend(print),
             None => print(),

@@ -15,7 +15,7 @@ use super::render::quotation::printable;
 use super::{Finding, paths};
 
 /// The start of a baseline file, with the version of the format.
-const HEAD: &str = "# camfort-rs baseline 1:";
+const HEADER: &str = "# camfort-rs baseline 1:";
 
 /// A known finding.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -46,16 +46,16 @@ pub struct Baseline {
 pub enum BaselineError {
     /// The first line is not the header of a baseline.
     #[error("not a baseline for this version of camfort-rs")]
-    NoBaseline,
+    MissingHeader,
     /// The line with this number, counted from 1, is not a valid entry.
     #[error("line {0} is invalid: expected a rule code, a fingerprint and a path")]
-    Line(usize),
+    InvalidLine(usize),
 }
 
 impl Baseline {
     /// Creates an empty baseline for a file in `directory`.
     pub fn new(directory: &Path) -> Self {
-        Baseline { directory: paths::resolved(directory), findings: BTreeSet::new() }
+        Baseline { directory: paths::normalised(directory), findings: BTreeSet::new() }
     }
 
     /// Parses a baseline file that is in `directory`. Empty lines and lines that begin with `#` are ignored.
@@ -65,14 +65,14 @@ impl Baseline {
     /// If the header is missing or a line is malformed.
     pub fn parse(text: &str, directory: &Path) -> Result<Self, BaselineError> {
         let mut baseline = Baseline::new(directory);
-        if !text.starts_with(HEAD) {
-            return Err(BaselineError::NoBaseline);
+        if !text.starts_with(HEADER) {
+            return Err(BaselineError::MissingHeader);
         }
         for (number, line) in text.lines().enumerate() {
             if line.is_empty() || line.starts_with('#') {
                 continue;
             }
-            baseline.findings.insert(known_finding(line).ok_or(BaselineError::Line(number + 1))?);
+            baseline.findings.insert(parse_known_finding(line).ok_or(BaselineError::InvalidLine(number + 1))?);
         }
         Ok(baseline)
     }
@@ -80,24 +80,24 @@ impl Baseline {
     /// Returns the contents of the baseline file.
     pub fn text(&self) -> String {
         let lines: String = self.findings.iter().map(|finding| format!("{finding}\n")).collect();
-        format!("{HEAD} known findings, written by `--write-baseline`\n{lines}")
+        format!("{HEADER} known findings, written by `--write-baseline`\n{lines}")
     }
 
     /// Returns the baseline entry for each finding of one file, in the order of the findings.
-    pub fn describe(&self, texts: &SourceTexts, findings: &[Finding]) -> Vec<KnownFinding> {
-        let absolute_path = |finding: &Finding| paths::resolved(&finding.location.path);
+    pub fn entries_for(&self, texts: &SourceTexts, findings: &[Finding]) -> Vec<KnownFinding> {
+        let absolute_path = |finding: &Finding| paths::normalised(&finding.location.path);
         let mut fingerprints = Fingerprints::new(&self.directory, Some(texts));
         let describe = |finding: &Finding| KnownFinding {
             path: printable(&paths::relative_text(&self.directory, &absolute_path(finding))).into_owned(),
             code: finding.rule.code.to_owned(),
-            fingerprint: fingerprints.next_as(finding, &absolute_path(finding)),
+            fingerprint: fingerprints.next_with_path(finding, &absolute_path(finding)),
         };
         findings.iter().map(describe).collect()
     }
 
     /// Removes the known findings from the findings of one file.
     pub fn remove_known(&self, texts: &SourceTexts, findings: &mut Vec<Finding>) {
-        let mut entries = self.describe(texts, findings).into_iter();
+        let mut entries = self.entries_for(texts, findings).into_iter();
         findings.retain(|_| entries.next().is_some_and(|finding| !self.findings.contains(&finding)));
     }
 
@@ -108,7 +108,7 @@ impl Baseline {
 
     /// Returns a path as it is written in the baseline.
     pub fn path_text(&self, path: &Path) -> String {
-        printable(&paths::relative_text(&self.directory, &paths::resolved(path))).into_owned()
+        printable(&paths::relative_text(&self.directory, &paths::normalised(path))).into_owned()
     }
 
     /// Returns the findings, in order.
@@ -118,7 +118,7 @@ impl Baseline {
 }
 
 /// Parses one line of a baseline.
-fn known_finding(line: &str) -> Option<KnownFinding> {
+fn parse_known_finding(line: &str) -> Option<KnownFinding> {
     let mut parts = line.splitn(3, ' ');
     let (code, fingerprint, path) = (parts.next()?, parts.next()?, parts.next()?);
     let is_fingerprint = fingerprint.len() == 32 && fingerprint.bytes().all(|byte| byte.is_ascii_hexdigit());
@@ -144,7 +144,7 @@ mod tests {
     fn written_data_reads_back() {
         let baseline = Baseline::new(Path::new("/top"));
         let texts = SourceTexts::new("/top/src/a b.f90", b"x\ny\nx\n".to_vec());
-        let entries = baseline.describe(&texts, &findings("/top/src/a b.f90", &[1, 2, 3]));
+        let entries = baseline.entries_for(&texts, &findings("/top/src/a b.f90", &[1, 2, 3]));
         assert!(entries.iter().all(|entry| entry.path == "src/a b.f90" && entry.code == "F006"));
         let original = baseline.with_findings(entries.iter().cloned().collect());
         assert_eq!(original.findings().len(), 3);
@@ -158,7 +158,7 @@ mod tests {
         let working_directory = std::env::current_dir().expect("there is one");
         let describe = |path: &str| {
             let baseline = Baseline::new(&working_directory.join("top"));
-            baseline.describe(&SourceTexts::new(path, b"x\n".to_vec()), &findings(path, &[1]))
+            baseline.entries_for(&SourceTexts::new(path, b"x\n".to_vec()), &findings(path, &[1]))
         };
         let absolute = working_directory.join("top/src/a.f90");
         assert_eq!(describe("top/src/a.f90"), describe(absolute.to_str().expect("text")));
@@ -168,9 +168,9 @@ mod tests {
     #[test]
     fn an_invalid_baseline_is_rejected() {
         let parse = |text: &str| Baseline::parse(text, Path::new(".")).map(|_| ());
-        assert_eq!(parse(""), Err(BaselineError::NoBaseline));
-        assert_eq!(parse("{}"), Err(BaselineError::NoBaseline));
-        assert_eq!(parse(&format!("{HEAD}\n\n# a remark\nS010 12 a.f90\n")), Err(BaselineError::Line(4)));
-        assert_eq!(parse(&format!("{HEAD} any remark\n")), Ok(()));
+        assert_eq!(parse(""), Err(BaselineError::MissingHeader));
+        assert_eq!(parse("{}"), Err(BaselineError::MissingHeader));
+        assert_eq!(parse(&format!("{HEADER}\n\n# a remark\nS010 12 a.f90\n")), Err(BaselineError::InvalidLine(4)));
+        assert_eq!(parse(&format!("{HEADER} any remark\n")), Ok(()));
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use super::{Harmless, Reported, Rule, Severity};
+use super::{Harmless, ReportedFinding, Rule, Severity};
 
 /// Counts of one file, which add up to those of a run.
 pub trait Additive: Default + Send {
@@ -26,7 +26,7 @@ pub struct FindingCounts {
 
 impl FindingCounts {
     /// Counts one finding.
-    pub fn add(&mut self, finding: &Reported) {
+    pub fn add(&mut self, finding: &ReportedFinding) {
         *self.by_severity.entry(finding.severity).or_default() += 1;
         *self.by_rule.entry(finding.rule).or_default() += 1;
         if let Some(reason) = finding.harmless {
@@ -41,7 +41,7 @@ impl FindingCounts {
     }
 
     /// Returns the number of findings of a severity.
-    pub fn of_severity(&self, severity: Severity) -> usize {
+    pub fn count_with_severity(&self, severity: Severity) -> usize {
         self.by_severity.get(&severity).copied().unwrap_or(0)
     }
 
@@ -55,14 +55,14 @@ impl FindingCounts {
     /// Returns a table of the findings per rule, most frequent first, or an empty string if there are none.
     pub fn table(&self) -> String {
         let rows = self.by_rule.iter().map(|(rule, &count)| (count, rule.code, rule.name));
-        table("finding", "", rows.collect())
+        count_table("finding", "", rows.collect())
     }
 }
 
 /// Formats rows of count, name and explanation as a table, highest count first. The heading consists of the total, the
 /// noun `noun` and the phrase `qualifier`, as in `5 arrays without a specification:`. Returns an empty string if the
 /// total is 0.
-pub fn table(noun: &str, qualifier: &str, mut rows: Vec<(usize, &str, &str)>) -> String {
+pub fn count_table(noun: &str, qualifier: &str, mut rows: Vec<(usize, &str, &str)>) -> String {
     let total = rows.iter().map(|(count, ..)| count).sum();
     if total == 0 {
         return String::new();
@@ -88,7 +88,7 @@ pub fn counted(count: usize, noun: &str) -> String {
 }
 
 /// Formats a number with thousands separators: 1,234,567.
-pub fn grouped(number: u64) -> String {
+pub fn with_thousands_separators(number: u64) -> String {
     let digits = number.to_string();
     let mut text = String::new();
     for (position, digit) in digits.chars().enumerate() {

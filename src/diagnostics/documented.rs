@@ -11,7 +11,7 @@ pub fn schema_of<T: schemars::JsonSchema>() -> String {
 }
 
 /// Asserts that a file in `docs` has the given contents. Rewrites the file instead if `UPDATE_DOCS` is set.
-pub fn assert_made_from(name: &str, text: &str) {
+pub fn assert_up_to_date(name: &str, text: &str) {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs").join(name);
     if std::env::var_os("UPDATE_DOCS").is_some() {
         std::fs::write(&path, text).expect("docs is writable");

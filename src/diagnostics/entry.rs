@@ -70,7 +70,7 @@ pub struct Report<'a, E = NoEntry> {
 
 impl<'a> Report<'a> {
     /// Creates a report that has only findings.
-    pub fn of_findings(path: &'a Path, texts: Option<&'a SourceTexts>, findings: Vec<Finding>) -> Self {
+    pub fn from_findings(path: &'a Path, texts: Option<&'a SourceTexts>, findings: Vec<Finding>) -> Self {
         Report { path, texts, findings, listing: None }
     }
 }
@@ -83,5 +83,5 @@ pub struct FileSummary<'a> {
     /// Number of logical statements.
     pub statement_count: usize,
     /// The statements that could not be parsed, each with the reason.
-    pub not_understood: &'a [(Span, String)],
+    pub unparsed_statements: &'a [(Span, String)],
 }

@@ -40,13 +40,13 @@ impl Location {
 /// Something to report about the code.
 ///
 /// An analysis starts with [`Finding::new`] and adds the suspect token ([`Finding::blame`]), the evidence
-/// ([`Finding::cite`], [`Finding::remark`]) and advice ([`Finding::replace`], [`Finding::help`]).
+/// ([`Finding::cite`], [`Finding::add_remark`]) and advice ([`Finding::propose_replacement`], [`Finding::set_help`]).
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Finding {
     /// The rule.
     pub rule: &'static Rule,
     /// The severity: the rule's default, unless the configuration changes it. An analysis changes it only through
-    /// [`Finding::lower`].
+    /// [`Finding::lower_severity`].
     pub severity: Severity,
     /// The names of the [reasons](Reason) that lowered the severity. Their sentences are among the notes.
     pub reasons: Vec<String>,
@@ -69,7 +69,7 @@ pub struct Finding {
     /// Alternative changes of the code that would each remove the finding, most likely first. The user must choose.
     pub suggestions: Vec<Suggestion>,
     /// The location of a replacement that was [withheld](Finding::withhold_replacement).
-    pub withheld: Option<Location>,
+    pub withheld_replacement: Option<Location>,
     /// Whether a less likely change, which is not suggested, would also remove the finding. If so, `--fix-code` leaves
     /// the code unchanged.
     pub has_other_repairs: bool,
@@ -119,7 +119,7 @@ impl Finding {
             help: None,
             repeats: Vec::new(),
             suggestions: Vec::new(),
-            withheld: None,
+            withheld_replacement: None,
             has_other_repairs: false,
             fix: None,
             comparison: None,
@@ -130,15 +130,15 @@ impl Finding {
     }
 
     /// Lowers the severity to that of the reason, and adds the reason's sentence as a remark.
-    pub fn lower(&mut self, reason: impl Reason) {
+    pub fn lower_severity(&mut self, reason: impl Reason) {
         self.severity = self.severity.min(reason.severity());
         self.reasons.push(reason_name(reason.identifier()));
-        self.remark(reason.sentence());
+        self.add_remark(reason.sentence());
     }
 
     /// Records that the fault concerns the variable, component or procedure with which a piece of Fortran code starts:
     /// `g%dx` for `G%dx(i,j-1)`. Does nothing if the code does not start with a name.
-    pub fn concerns(&mut self, code: &str) {
+    pub fn add_subject(&mut self, code: &str) {
         let is_in_name = |character: char| character.is_ascii_alphanumeric() || matches!(character, '_' | '%' | '$');
         let name = code.split(|character| !is_in_name(character)).next();
         self.subjects.extend(name.filter(|name| name.starts_with(char::is_alphabetic)).map(str::to_ascii_lowercase));
@@ -156,15 +156,15 @@ impl Finding {
     }
 
     /// Sets the `help:` line.
-    pub fn help(&mut self, text: impl Into<String>) {
+    pub fn set_help(&mut self, text: impl Into<String>) {
         self.help = Some(text.into());
     }
 
     /// Proposes the only change of the code that removes the fault. The `help:` line shows it, editors offer it as a
     /// quick fix, and `--fix-code` applies it. The location must not lie in the expansion of a macro.
-    pub fn replace(&mut self, location: Location, replacement: impl Into<String>) {
+    pub fn propose_replacement(&mut self, location: Location, replacement: impl Into<String>) {
         let replacement = replacement.into();
-        self.help(format!("use '{replacement}'"));
+        self.set_help(format!("use '{replacement}'"));
         self.suggestions = vec![Suggestion { location, replacement }];
     }
 
@@ -172,15 +172,15 @@ impl Finding {
     /// completes the sentence "The advice is not offered as a fix, because".
     pub fn withhold_replacement(&mut self, obstacle: &str) {
         if let Some(suggestion) = self.replacement() {
-            self.withheld = Some(suggestion.location.clone());
+            self.withheld_replacement = Some(suggestion.location.clone());
             self.suggestions.clear();
-            self.remark(format!("The advice is not offered as a fix, because {obstacle}"));
+            self.add_remark(format!("The advice is not offered as a fix, because {obstacle}"));
         }
     }
 
     /// Returns the location that the advice would change, whether its replacement is offered or withheld.
     pub fn change_location(&self) -> Option<&Location> {
-        self.replacement().map(|suggestion| &suggestion.location).or(self.withheld.as_ref())
+        self.replacement().map(|suggestion| &suggestion.location).or(self.withheld_replacement.as_ref())
     }
 
     /// Records further locations with the same fault, and lists their lines in a remark.
@@ -188,12 +188,16 @@ impl Finding {
         let mut lines: Vec<String> = locations.iter().map(|location| location.start.line.to_string()).collect();
         lines.dedup();
         let noun = if lines.len() == 1 { "line" } else { "lines" };
-        self.remark(format!("This occurs {}, in {noun} {}", counted(locations.len(), "more time"), lines.join(", ")));
+        self.add_remark(format!(
+            "This occurs {}, in {noun} {}",
+            counted(locations.len(), "more time"),
+            lines.join(", ")
+        ));
         self.repeats.extend(locations);
     }
 
     /// Returns the first location that is marked as wrong, or else the location of the finding.
-    pub fn suspect(&self) -> &Location {
+    pub fn suspect_location(&self) -> &Location {
         self.marks.iter().find(|mark| mark.is_primary).map_or(&self.location, |mark| &mark.location)
     }
 
@@ -208,19 +212,19 @@ impl Finding {
     /// Labels the suspect token of another finding that has the same cause. Removes the advice, which covers only this
     /// finding's own token.
     pub fn absorb(&mut self, other: &Finding, label: &str) {
-        self.cite(other.suspect().clone(), label);
+        self.cite(other.suspect_location().clone(), label);
         self.suggestions.clear();
-        self.withheld = None;
+        self.withheld_replacement = None;
         self.help = None;
     }
 
     /// Adds a remark.
-    pub fn remark(&mut self, text: impl Into<String>) {
+    pub fn add_remark(&mut self, text: impl Into<String>) {
         self.notes.push(Note::Remark(text.into()));
     }
 
     /// Adds machine-readable data under `name`, unless that name is already used.
-    pub fn record(&mut self, name: &'static str, data: &impl Serialize) {
+    pub fn add_record(&mut self, name: &'static str, data: &impl Serialize) {
         if self.records.iter().all(|record| record.name != name)
             && let Ok(json) = serde_json::value::to_raw_value(data)
         {
@@ -237,7 +241,7 @@ impl Finding {
     }
 
     /// Returns the inferred specifications.
-    pub fn inferred(&self) -> impl Iterator<Item = &str> {
+    pub fn inferred_specifications(&self) -> impl Iterator<Item = &str> {
         self.notes.iter().filter_map(|note| match note {
             Note::Inferred(text) => Some(text.as_str()),
             Note::Remark(_) => None,
@@ -251,7 +255,7 @@ impl Finding {
             return (self.text(), None);
         }
         let starts: Vec<LineColumn> =
-            [self.suspect()].into_iter().chain(&self.repeats).map(|location| location.start).collect();
+            [self.suspect_location()].into_iter().chain(&self.repeats).map(|location| location.start).collect();
         (self.message.clone(), Some((self.severity, starts)))
     }
 
@@ -266,7 +270,7 @@ impl Finding {
         let primary = self.marks.iter().filter(|mark| mark.is_primary);
         sentences.extend(primary.map(|mark| format!("{} {}", format_location(&mark.location), mark.label)));
         sentences.extend(self.remarks().map(str::to_owned));
-        sentences.extend(self.inferred().map(|text| format!("Inferred: {text}")));
+        sentences.extend(self.inferred_specifications().map(|text| format!("Inferred: {text}")));
         sentences.extend(self.help.iter().map(|text| format!("Help: {text}")));
         sentences.retain(|sentence| !sentence.is_empty());
         // Quoted source may contain control characters, which must not break the line.

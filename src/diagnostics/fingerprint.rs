@@ -16,26 +16,26 @@ use super::{Finding, paths};
 pub struct Fingerprints<'a> {
     root: &'a Path,
     texts: Option<&'a SourceTexts>,
-    seen: HashMap<u128, u32>,
+    count_by_identity: HashMap<u128, u32>,
 }
 
 impl<'a> Fingerprints<'a> {
     /// Creates the fingerprint generator for one file. `texts` is `None` if the file could not be read, and paths are
     /// taken relative to `root`.
     pub fn new(root: &'a Path, texts: Option<&'a SourceTexts>) -> Self {
-        Fingerprints { root, texts, seen: HashMap::new() }
+        Fingerprints { root, texts, count_by_identity: HashMap::new() }
     }
 
     /// Returns the fingerprint of the next finding, as 32 hexadecimal digits.
-    pub fn of_next(&mut self, finding: &Finding) -> String {
-        self.next_as(finding, &finding.location.path)
+    pub fn next_fingerprint(&mut self, finding: &Finding) -> String {
+        self.next_with_path(finding, &finding.location.path)
     }
 
     /// Returns the fingerprint of the next finding as if its file had the given path.
-    pub fn next_as(&mut self, finding: &Finding, path: &Path) -> String {
-        let parts = identity(finding, &paths::below(self.root, path), self.texts);
+    pub fn next_with_path(&mut self, finding: &Finding, path: &Path) -> String {
+        let parts = identity(finding, &paths::strip_root(self.root, path), self.texts);
         let hash = fnv1a(&parts);
-        let earlier = self.seen.entry(hash).or_default();
+        let earlier = self.count_by_identity.entry(hash).or_default();
         let numbered = [&parts[..], &[0], earlier.to_string().as_bytes()].concat();
         *earlier += 1;
         format!("{:032x}", fnv1a(&numbered))
@@ -45,7 +45,7 @@ impl<'a> Fingerprints<'a> {
 /// Returns the part of a fingerprint that equal findings share: the rule, the given path and the text of the line.
 pub fn identity(finding: &Finding, path: &Path, texts: Option<&SourceTexts>) -> Vec<u8> {
     let location = &finding.location;
-    let text = texts.and_then(|texts| texts.of_path(&location.path));
+    let text = texts.and_then(|texts| texts.find_by_path(&location.path));
     let line = text.map_or(&b""[..], |text| text.line(location.start.line).trim_ascii());
     // NUL is an unambiguous separator, because codes and paths cannot contain it.
     [finding.rule.code.as_bytes(), path.as_os_str().as_encoded_bytes(), line].join(&0)
@@ -71,7 +71,7 @@ mod tests {
         let fingerprint_at = |&line: &u32| {
             let position = LineColumn { line, column: 1 };
             let location = Location { path: "./src/a.f90".into(), start: position, end: position };
-            fingerprints.of_next(&Finding::new(&rules::UNBALANCED_CONSTRUCT, location, "Wrong"))
+            fingerprints.next_fingerprint(&Finding::new(&rules::UNBALANCED_CONSTRUCT, location, "Wrong"))
         };
         lines.iter().map(fingerprint_at).collect()
     }

@@ -7,17 +7,17 @@ use super::{Finding, Levels, Rule, Severity};
 #[derive(Clone, Debug, Default)]
 pub struct GapPolicy {
     /// The rules whose findings are only counted in the coverage line, unless the configuration gives them a level.
-    pub summarised: Vec<&'static Rule>,
-    /// Whether the findings of the `summarised` rules are also reported, as notes.
+    pub summarised_rules: Vec<&'static Rule>,
+    /// Whether the findings of the `summarised_rules` rules are also reported, as notes.
     pub is_listed: bool,
 }
 
 impl GapPolicy {
-    /// Removes the findings of the `summarised` rules, or turns them into notes if `is_listed` is set.
+    /// Removes the findings of the `summarised_rules` rules, or turns them into notes if `is_listed` is set.
     pub fn apply(&self, levels: &Levels, findings: &mut Vec<Finding>) {
         findings.retain_mut(|finding| {
-            let is_summarised =
-                self.summarised.contains(&finding.rule) && !levels.is_configured(finding.rule, &finding.location.path);
+            let is_summarised = self.summarised_rules.contains(&finding.rule)
+                && !levels.is_configured(finding.rule, &finding.location.path);
             if is_summarised {
                 finding.severity = Severity::Note;
             }

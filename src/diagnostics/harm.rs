@@ -42,7 +42,7 @@ impl Harmless {
         [Self::UnreachableProcedure, Self::UnbuiltFile, Self::InfeasiblePath, Self::NoEffect, Self::OnlyInMessage];
 
     /// Returns the reason that has lowered a finding, if any.
-    pub fn of_finding(finding: &Finding) -> Option<Harmless> {
+    pub fn for_finding(finding: &Finding) -> Option<Harmless> {
         let has_name = |reason: &Harmless| finding.reasons.iter().any(|name| *name == reason_name(reason.identifier()));
         Self::ALL.into_iter().find(has_name)
     }

@@ -21,11 +21,11 @@ crate::reasons! {
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Levels {
     /// The rule levels from the command line, which take precedence over the configuration file.
-    typed: BTreeMap<&'static Rule, Level>,
+    command_line: BTreeMap<&'static Rule, Level>,
     /// The rule levels for files that match a glob. If several globs match a file, the last entry that mentions the
     /// rule wins.
-    in_files: Vec<FileLevels>,
-    everywhere: BTreeMap<&'static Rule, Level>,
+    per_file: Vec<FileLevels>,
+    global: BTreeMap<&'static Rule, Level>,
     reports_harmless: bool,
 }
 
@@ -45,15 +45,15 @@ impl Hash for FileLevels {
 }
 
 impl FileLevels {
-    fn is_for(&self, path: &Path) -> bool {
-        paths::resolved(path).strip_prefix(&self.base).is_ok_and(|below| self.glob.is_match(below))
+    fn applies_to(&self, path: &Path) -> bool {
+        paths::normalised(path).strip_prefix(&self.base).is_ok_and(|below| self.glob.is_match(below))
     }
 }
 
 impl Levels {
     /// Sets the level of a rule.
     pub fn set(&mut self, rule: &'static Rule, level: Level) {
-        self.everywhere.insert(rule, level);
+        self.global.insert(rule, level);
     }
 
     /// Sets the levels of rules in the files that match a glob. The glob is relative to the absolute path `base`.
@@ -61,20 +61,20 @@ impl Levels {
     /// # Errors
     ///
     /// If the glob is invalid.
-    pub fn set_in(
+    pub fn set_for_glob(
         &mut self,
         base: &Path,
         glob: &str,
         levels: BTreeMap<&'static Rule, Level>,
     ) -> Result<(), globset::Error> {
-        let glob = GlobBuilder::new(&paths::glob_below(glob)).literal_separator(true).build()?.compile_matcher();
-        self.in_files.push(FileLevels { base: base.to_path_buf(), glob, levels });
+        let glob = GlobBuilder::new(&paths::glob_pattern(glob)).literal_separator(true).build()?.compile_matcher();
+        self.per_file.push(FileLevels { base: base.to_path_buf(), glob, levels });
         Ok(())
     }
 
     /// Sets the level of a rule, unless it already has a level for all files.
-    pub fn ask(&mut self, rule: &'static Rule, level: Level) {
-        self.everywhere.entry(rule).or_insert(level);
+    pub fn set_if_unset(&mut self, rule: &'static Rule, level: Level) {
+        self.global.entry(rule).or_insert(level);
     }
 
     /// Sets whether [harmless](super::Harmless) findings keep the severity of their rule.
@@ -89,18 +89,18 @@ impl Levels {
 
     /// Turns a rule off, overriding all other settings.
     pub fn turn_off(&mut self, rule: &'static Rule) {
-        self.typed.insert(rule, Level::Off);
+        self.command_line.insert(rule, Level::Off);
     }
 
     /// Turns on a rule that is off or provisional. It gets its own level, or becomes a warning if it is off by default.
     pub fn turn_on(&mut self, rule: &'static Rule) {
         let enabled_level = if rule.level == Level::Off { Level::Warning } else { rule.level };
-        let file_levels = self.in_files.iter_mut().filter_map(|files| files.levels.get_mut(rule));
+        let file_levels = self.per_file.iter_mut().filter_map(|files| files.levels.get_mut(rule));
         if rule.level == Level::Off || rule.is_provisional {
-            self.everywhere.entry(rule).or_insert(enabled_level);
+            self.global.entry(rule).or_insert(enabled_level);
         }
         file_levels
-            .chain(self.everywhere.get_mut(rule))
+            .chain(self.global.get_mut(rule))
             .filter(|level| **level == Level::Off)
             .for_each(|level| *level = enabled_level);
     }
@@ -109,7 +109,7 @@ impl Levels {
     pub fn level(&self, rule: &'static Rule, path: &Path) -> Level {
         let is_requested = rule.level == Level::Off && !rule.options.is_empty();
         let default_level = if is_requested { Level::Error } else { rule.default_level() };
-        self.configured(rule, path).unwrap_or(default_level)
+        self.configured_level(rule, path).unwrap_or(default_level)
     }
 
     /// Whether at least one of the rules is not turned off in a file.
@@ -119,16 +119,16 @@ impl Levels {
 
     /// Returns whether the user has set the level of a rule for a file.
     pub fn is_configured(&self, rule: &Rule, path: &Path) -> bool {
-        self.configured(rule, path).is_some()
+        self.configured_level(rule, path).is_some()
     }
 
     /// Returns the level that the user has set, if any.
-    fn configured(&self, rule: &Rule, path: &Path) -> Option<Level> {
+    fn configured_level(&self, rule: &Rule, path: &Path) -> Option<Level> {
         let in_files = || {
-            let mut levels = self.in_files.iter().rev().filter_map(|files| Some((files, files.levels.get(rule)?)));
-            levels.find(|(files, _)| files.is_for(path)).map(|(_, level)| level)
+            let mut levels = self.per_file.iter().rev().filter_map(|files| Some((files, files.levels.get(rule)?)));
+            levels.find(|(files, _)| files.applies_to(path)).map(|(_, level)| level)
         };
-        self.typed.get(rule).or_else(in_files).or_else(|| self.everywhere.get(rule)).copied()
+        self.command_line.get(rule).or_else(in_files).or_else(|| self.global.get(rule)).copied()
     }
 
     /// Removes the findings of rules that are off, and applies the configured severities to the others. A finding that
@@ -137,12 +137,12 @@ impl Levels {
     pub fn apply(&self, findings: &mut Vec<Finding>) {
         findings.retain_mut(|finding| {
             let Some(severity) = self.level(finding.rule, &finding.location.path).severity() else { return false };
-            let is_configured = self.configured(finding.rule, &finding.location.path).is_some();
+            let is_configured = self.configured_level(finding.rule, &finding.location.path).is_some();
             let is_weak = finding.severity == Severity::Note && finding.rule.level > Level::Note;
             if (is_configured || finding.rule.level == Level::Off) && !is_weak {
                 finding.severity = severity;
             } else if finding.rule.is_provisional && !is_weak {
-                finding.lower(LevelReason::ProvisionalRule);
+                finding.lower_severity(LevelReason::ProvisionalRule);
             }
             true
         });
@@ -176,8 +176,8 @@ mod tests {
         let (rule, base) = (&rules::UNBALANCED_CONSTRUCT, Path::new("/top"));
         let mut levels = Levels::default();
         levels.set(rule, Level::Error);
-        levels.set_in(base, "old/**", BTreeMap::from([(rule, Level::Off)])).expect("a glob");
-        levels.set_in(base, "new.f90", BTreeMap::from([(rule, Level::Note)])).expect("a glob");
+        levels.set_for_glob(base, "old/**", BTreeMap::from([(rule, Level::Off)])).expect("a glob");
+        levels.set_for_glob(base, "new.f90", BTreeMap::from([(rule, Level::Note)])).expect("a glob");
         let level = |levels: &Levels, path: &str| levels.level(rule, Path::new(path));
         assert_eq!(level(&levels, "/top/a.f90"), Level::Error);
         assert_eq!(level(&levels, "/top/old/a.f90"), Level::Off);

@@ -51,7 +51,7 @@ pub use harm::{Harm, Harmless};
 pub use levels::{LevelReason, Levels};
 pub use reason::{Reason, reason_name};
 pub use registry::{Registry, RetiredRule};
-pub use render::output::{Causes, Document, Emitted, Format, Output, Rendered, Reported};
+pub use render::output::{Causes, Document, EmittedFile, Format, Output, RenderedFile, ReportedFinding};
 pub use render::piece::Contents;
 pub use render::style::Palette;
 pub use rule::{Example, Level, Rule, Severity};

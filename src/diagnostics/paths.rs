@@ -5,10 +5,10 @@ use std::fmt::Write;
 use std::path::{Component, Path, PathBuf};
 
 /// The file and directory names that mark a directory as the root of a project.
-const PROJECT_MARKS: [&str; 3] = ["camfort.toml", "fpm.toml", ".git"];
+const PROJECT_MARKERS: [&str; 3] = ["camfort.toml", "fpm.toml", ".git"];
 
 /// Returns the path without `.` components and without the prefix `root`.
-pub fn below(root: &Path, path: &Path) -> PathBuf {
+pub fn strip_root(root: &Path, path: &Path) -> PathBuf {
     let path: PathBuf = path.components().filter(|component| *component != Component::CurDir).collect();
     match path.strip_prefix(root) {
         Ok(relative) => relative.to_path_buf(),
@@ -38,7 +38,7 @@ pub fn is_visible_from(root: &Path, path: &Path) -> bool {
 
 /// Converts a glob of the configuration to a pattern for relative paths. A glob without a slash matches a file name at
 /// any depth.
-pub fn glob_below(glob: &str) -> String {
+pub fn glob_pattern(glob: &str) -> String {
     match glob.strip_prefix("./").unwrap_or(glob) {
         name if !name.contains('/') => format!("**/{name}"),
         path => path.trim_start_matches('/').to_owned(),
@@ -46,7 +46,7 @@ pub fn glob_below(glob: &str) -> String {
 }
 
 /// Returns the absolute path without `.` and `..`. It works on the text alone and does not resolve symbolic links.
-pub fn resolved(path: &Path) -> PathBuf {
+pub fn normalised(path: &Path) -> PathBuf {
     let absolute = std::path::absolute(path).unwrap_or_else(|_| path.to_path_buf());
     let mut resolved = PathBuf::new();
     for component in absolute.components() {
@@ -60,11 +60,11 @@ pub fn resolved(path: &Path) -> PathBuf {
 
 /// Returns the absolute path without symbolic links. A file that is not on the disk, such as an editor's buffer or a
 /// file of a revision, is resolved through its nearest existing ancestor directory.
-pub fn real(path: &Path) -> PathBuf {
+pub fn canonical(path: &Path) -> PathBuf {
     if let Ok(real) = path.canonicalize() {
         return real;
     }
-    let resolved = resolved(path);
+    let resolved = normalised(path);
     for ancestor in resolved.ancestors().skip(1) {
         if let (Ok(real), Ok(below)) = (ancestor.canonicalize(), resolved.strip_prefix(ancestor)) {
             return real.join(below);
@@ -74,12 +74,12 @@ pub fn real(path: &Path) -> PathBuf {
 }
 
 /// Returns the nearest project root, searching from `directory` upward.
-pub fn project(directory: &Path) -> Option<&Path> {
-    directory.ancestors().find(|directory| PROJECT_MARKS.iter().any(|mark| directory.join(mark).exists()))
+pub fn project_root(directory: &Path) -> Option<&Path> {
+    directory.ancestors().find(|directory| PROJECT_MARKERS.iter().any(|mark| directory.join(mark).exists()))
 }
 
 /// Returns the nearest root of a git work tree, searching from `directory` upward.
-pub fn work_tree(directory: &Path) -> Option<&Path> {
+pub fn work_tree_root(directory: &Path) -> Option<&Path> {
     directory.ancestors().find(|directory| directory.join(".git").exists())
 }
 
@@ -90,7 +90,7 @@ pub fn text(path: &Path) -> String {
 
 /// Converts a path to a string, relative to `root` if it is below that directory.
 pub fn relative_text(root: &Path, path: &Path) -> String {
-    text(&below(root, path))
+    text(&strip_root(root, path))
 }
 
 /// Converts a path to a URI (RFC 3986) without loss. An absolute path gets the scheme `file`.
@@ -133,7 +133,7 @@ mod tests {
 
     #[test]
     fn a_path_below_the_root_is_relative_to_it() {
-        let below = |path| below(Path::new("/home/me"), Path::new(path));
+        let below = |path| strip_root(Path::new("/home/me"), Path::new(path));
         assert_eq!(below("./src/./a.f90"), Path::new("src/a.f90"));
         assert_eq!(below("/home/me/src/a.f90"), Path::new("src/a.f90"));
         assert_eq!(below("/home/you/a.f90"), Path::new("/home/you/a.f90"));

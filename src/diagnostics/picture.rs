@@ -8,17 +8,17 @@ use std::fmt::Write;
 use std::ops::RangeInclusive;
 
 /// The side length of one cell.
-const CELL: i64 = 22;
+const CELL_SIZE: i64 = 22;
 /// The space between the grids of a three-dimensional stencil, and around the picture.
 const GAP: i64 = 12;
 /// The space for the names of the dimensions.
-const LABEL: i64 = 14;
+const LABEL_SPACE: i64 = 14;
 /// Width of a character in the name of a dimension.
-const LETTER: i64 = 7;
+const LETTER_WIDTH: i64 = 7;
 /// The largest offset that is drawn.
-const FARTHEST: i64 = 6;
+const MAX_OFFSET: i64 = 6;
 /// The largest offset that is drawn in the third dimension, where each offset needs a whole grid.
-const FARTHEST_GRID: i64 = 2;
+const MAX_GRID_OFFSET: i64 = 2;
 
 /// A drawing of a stencil: SVG elements and their size.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -36,7 +36,7 @@ pub struct Picture {
 enum PictureCell {
     Unread,
     /// An absolute index may select this element.
-    Perhaps,
+    PossiblyRead,
     Read,
 }
 
@@ -48,29 +48,29 @@ pub struct StencilGrid {
     /// The name of each dimension. A name must not contain characters that are special in XML.
     pub axes: Vec<String>,
     /// The offset that is highlighted.
-    pub marked: Option<Vec<i64>>,
+    pub marked_offset: Option<Vec<i64>>,
 }
 
 impl StencilGrid {
     /// Draws the stencil. The page must style the classes `read`, `perhaps`, `unread`, `marked` and `origin`.
     pub fn picture(&self) -> Picture {
-        let column_offsets = self.range(0, FARTHEST);
-        let upward = self.range(1, FARTHEST);
-        let grids = self.range(2, FARTHEST_GRID);
+        let column_offsets = self.drawn_range(0, MAX_OFFSET);
+        let upward = self.drawn_range(1, MAX_OFFSET);
+        let grids = self.drawn_range(2, MAX_GRID_OFFSET);
         let columns = column_offsets.end() - column_offsets.start() + 1;
         let rows = upward.end() - upward.start() + 1;
         let count = grids.end() - grids.start() + 1;
         let (is_flat, is_deep) = (self.axes.len() > 1, self.axes.len() > 2);
-        let left = if is_flat { LETTER * (self.axes[1].len() as i64 + 1) } else { 2 };
-        let top = if is_deep { LABEL } else { 2 };
-        let width = left + count * columns * CELL + (count - 1) * GAP + 2;
-        let distant_count = self.far([&column_offsets, &upward, &grids]);
-        let height = top + rows * CELL + LABEL + if distant_count > 0 { LABEL } else { 0 } + 2;
+        let left = if is_flat { LETTER_WIDTH * (self.axes[1].len() as i64 + 1) } else { 2 };
+        let top = if is_deep { LABEL_SPACE } else { 2 };
+        let width = left + count * columns * CELL_SIZE + (count - 1) * GAP + 2;
+        let distant_count = self.count_undrawn([&column_offsets, &upward, &grids]);
+        let height = top + rows * CELL_SIZE + LABEL_SPACE + if distant_count > 0 { LABEL_SPACE } else { 0 } + 2;
         let mut svg = String::new();
         for (number, grid_offset) in grids.clone().enumerate() {
-            let x = left + number as i64 * (columns * CELL + GAP);
+            let x = left + number as i64 * (columns * CELL_SIZE + GAP);
             if is_deep {
-                let middle = x + columns * CELL / 2;
+                let middle = x + columns * CELL_SIZE / 2;
                 let _ = write!(
                     svg,
                     "<text x=\"{middle}\" y=\"11\" text-anchor=\"middle\">{}</text>",
@@ -80,15 +80,15 @@ impl StencilGrid {
             for (row, row_offset) in upward.clone().rev().enumerate() {
                 for (column, column_offset) in column_offsets.clone().enumerate() {
                     let offsets = [column_offset, row_offset, grid_offset];
-                    let corner = (x + column as i64 * CELL, top + row as i64 * CELL);
-                    self.element(&mut svg, corner, &offsets[..self.axes.len()]);
+                    let corner = (x + column as i64 * CELL_SIZE, top + row as i64 * CELL_SIZE);
+                    self.draw_element(&mut svg, corner, &offsets[..self.axes.len()]);
                 }
             }
-            let (middle, below) = (x + columns * CELL / 2, top + rows * CELL + 11);
+            let (middle, below) = (x + columns * CELL_SIZE / 2, top + rows * CELL_SIZE + 11);
             let _ = write!(svg, "<text x=\"{middle}\" y=\"{below}\" text-anchor=\"middle\">{} →</text>", self.axes[0]);
         }
         if is_flat {
-            let middle = top + rows * CELL / 2 + 5;
+            let middle = top + rows * CELL_SIZE / 2 + 5;
             let _ = write!(svg, "<text x=\"0\" y=\"{middle}\">{}↑</text>", self.axes[1]);
         }
         if distant_count > 0 {
@@ -99,7 +99,7 @@ impl StencilGrid {
     }
 
     /// Counts the offsets that are read but not drawn, because they lie outside `ranges` in some dimension.
-    fn far(&self, ranges: [&RangeInclusive<i64>; 3]) -> usize {
+    fn count_undrawn(&self, ranges: [&RangeInclusive<i64>; 3]) -> usize {
         let is_far = |point: &&Vec<Option<i64>>| {
             let mut offsets = point.iter().zip(ranges);
             offsets.any(|(offset, range)| offset.is_some_and(|offset| !range.contains(&offset)))
@@ -107,14 +107,14 @@ impl StencilGrid {
         self.points.iter().filter(is_far).count()
     }
 
-    fn element(&self, svg: &mut String, (x, y): (i64, i64), offsets: &[i64]) {
-        let class = match self.is_read(offsets) {
-            _ if self.marked.as_deref() == Some(offsets) => "marked",
+    fn draw_element(&self, svg: &mut String, (x, y): (i64, i64), offsets: &[i64]) {
+        let class = match self.cell_at(offsets) {
+            _ if self.marked_offset.as_deref() == Some(offsets) => "marked",
             PictureCell::Read => "read",
-            PictureCell::Perhaps => "perhaps",
+            PictureCell::PossiblyRead => "perhaps",
             PictureCell::Unread => "unread",
         };
-        let side = CELL - 2;
+        let side = CELL_SIZE - 2;
         let _ = write!(
             svg,
             "<rect class=\"{class}\" x=\"{}\" y=\"{}\" width=\"{side}\" height=\"{side}\" rx=\"2\"/>",
@@ -122,12 +122,12 @@ impl StencilGrid {
             y + 1
         );
         if offsets.iter().all(|&offset| offset == 0) {
-            let (middle, centre) = (x + CELL / 2, y + CELL / 2);
+            let (middle, centre) = (x + CELL_SIZE / 2, y + CELL_SIZE / 2);
             let _ = write!(svg, "<circle class=\"origin\" cx=\"{middle}\" cy=\"{centre}\" r=\"4\"/>");
         }
     }
 
-    fn is_read(&self, cell_offsets: &[i64]) -> PictureCell {
+    fn cell_at(&self, cell_offsets: &[i64]) -> PictureCell {
         let read = |point: &Vec<Option<i64>>| {
             let is_match = point
                 .iter()
@@ -135,7 +135,7 @@ impl StencilGrid {
                 .all(|(offset, &cell_offset)| offset.is_none_or(|offset| offset == cell_offset));
             match (is_match, point.iter().any(Option::is_none)) {
                 (false, _) => PictureCell::Unread,
-                (true, true) => PictureCell::Perhaps,
+                (true, true) => PictureCell::PossiblyRead,
                 (true, false) => PictureCell::Read,
             }
         };
@@ -144,7 +144,7 @@ impl StencilGrid {
 
     /// Returns the range of offsets to draw in a dimension. It covers -1 to 1 and all reads up to the distance
     /// `farthest`.
-    fn range(&self, dimension: usize, farthest: i64) -> RangeInclusive<i64> {
+    fn drawn_range(&self, dimension: usize, farthest: i64) -> RangeInclusive<i64> {
         if dimension >= self.axes.len() {
             return 0..=0;
         }

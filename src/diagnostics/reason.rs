@@ -1,8 +1,8 @@
 //! The reasons for which a finding is less severe than its rule.
 //!
 //! A rule never sets a severity. It reports at the level of its [`Rule`](super::Rule), and passes each doubt to
-//! [`Finding::lower`](super::Finding::lower) as a [`Reason`]. The user then sees why a finding is only a note, and a
-//! fixture can name the reason that it expects.
+//! [`lower_severity`](super::Finding::lower_severity) as a [`Reason`]. The user then sees why a finding is only a note,
+//! and a fixture can name the reason that it expects.
 
 use heck::ToKebabCase;
 
@@ -87,8 +87,8 @@ mod tests {
         let position = LineColumn { line: 1, column: 1 };
         let location = Location { path: "a.f90".into(), start: position, end: position };
         let mut finding = Finding::new(&rules::UNREADABLE_FILE, location, "Something");
-        finding.lower(Doubt::NeverUsed { name: "x".to_owned() });
-        finding.lower(Doubt::InCallee);
+        finding.lower_severity(Doubt::NeverUsed { name: "x".to_owned() });
+        finding.lower_severity(Doubt::InCallee);
         assert_eq!(finding.severity, Severity::Note);
         assert_eq!(finding.remarks().collect::<Vec<_>>(), ["'x' is never used", "A callee does this"]);
         assert_eq!(finding.reasons, ["never-used", "in-callee"]);

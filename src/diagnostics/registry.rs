@@ -25,7 +25,7 @@ impl Serialize for Rule {
     }
 }
 
-/// A rule can be deserialised only during [`Registry::deserialising`].
+/// A rule can be deserialised only during [`Registry::deserialise_with`].
 impl<'de> Deserialize<'de> for &'static Rule {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let code = <&str>::deserialize(deserializer)?;
@@ -67,7 +67,7 @@ impl Registry {
     }
 
     /// Calls a function that may deserialise references to the rules of this registry.
-    pub fn deserialising<T>(self, read: impl FnOnce() -> T) -> T {
+    pub fn deserialise_with<T>(self, read: impl FnOnce() -> T) -> T {
         let outer = DESERIALISING.replace(Some(self));
         let result = read();
         DESERIALISING.set(outer);
@@ -96,7 +96,7 @@ impl Registry {
     }
 
     /// Returns the codes and current names of all rules.
-    pub fn words(self) -> Vec<&'static str> {
+    pub fn codes_and_names(self) -> Vec<&'static str> {
         self.rules().flat_map(|rule| [rule.code, rule.name]).collect()
     }
 }

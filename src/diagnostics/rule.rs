@@ -85,7 +85,7 @@ pub enum Example {
         /// The old version.
         before: &'static str,
         /// The new version.
-        now: &'static str,
+        after: &'static str,
     },
     /// A command line. Tests run it, with valid Fortran in any file that it names.
     CommandLine(&'static str),
@@ -106,7 +106,7 @@ impl Example {
     pub fn text(self) -> String {
         match self {
             Example::File(text) | Example::CommandLine(text) | Example::Sketch(text) => text.to_owned(),
-            Example::Versions { before, now: after } => format!("! before\n{before}\n! now\n{after}"),
+            Example::Versions { before, after } => format!("! before\n{before}\n! now\n{after}"),
         }
     }
 }

@@ -13,7 +13,7 @@ use super::rules::UNUSED_ALLOW;
 use super::{Finding, Level, Levels, Location, Registry, Rule, sort_findings};
 
 /// The word that begins an `allow` comment.
-const KEY: &[u8] = b"camfort:";
+const KEYWORD: &[u8] = b"camfort:";
 
 /// The `allow` comments of a file.
 #[derive(Debug, Default)]
@@ -22,7 +22,7 @@ pub struct Allowances {
     /// keys merge the duplicates from a file that is included twice.
     allowances: BTreeMap<(Location, LineRange), Allowance>,
     /// The findings about malformed `allow` comments.
-    pub faults: Vec<Finding>,
+    pub malformed_comments: Vec<Finding>,
 }
 
 /// One rule that a comment allows for one statement.
@@ -50,7 +50,7 @@ impl LineRange {
         LineRange { path: path.to_path_buf(), first: start.line, last: texts.locate(last).2.line }
     }
 
-    fn hold(&self, location: &Location) -> bool {
+    fn contains(&self, location: &Location) -> bool {
         location.path == self.path && (self.first..=self.last).contains(&location.start.line)
     }
 }
@@ -60,15 +60,15 @@ impl Allowances {
     pub fn read(source: &Prescanned, registry: Registry) -> Self {
         let texts = &source.texts;
         let mut read = Allowances::default();
-        if !texts.all().iter().any(|text| has_key(&text.bytes)) {
+        if !texts.all().iter().any(|text| has_keyword(&text.bytes)) {
             return read;
         }
-        let comments: Vec<&Comment> = source.comments.iter().filter(|comment| comment.own_line).collect();
+        let comments: Vec<&Comment> = source.comments.iter().filter(|comment| comment.has_own_line).collect();
         let block_key = |comment: &Comment| (comment.statements_before, texts.text_at(comment.span.start).base);
         for block in comments.chunk_by(|previous, next| block_key(previous) == block_key(next)) {
             let (Some(first), Some(last)) = (block.first(), block.last()) else { continue };
             // Most comments are not `allow` comments, so avoid the cost of finding their lines.
-            if block.iter().all(|comment| entries(texts.bytes(comment.span)).is_none()) {
+            if block.iter().all(|comment| allowed_rule_names(texts.bytes(comment.span)).is_none()) {
                 continue;
             }
             let lines = LineRange::between(texts, first.span, last.span);
@@ -79,15 +79,17 @@ impl Allowances {
                 read.read_comment(texts, comment.span, registry, (&lines, &statement));
             }
         }
-        for comment in
-            source.comments.iter().filter(|comment| !comment.own_line && entries(texts.bytes(comment.span)).is_some())
+        for comment in source
+            .comments
+            .iter()
+            .filter(|comment| !comment.has_own_line && allowed_rule_names(texts.bytes(comment.span)).is_some())
         {
             let line = LineRange::between(texts, comment.span, comment.span);
             let latest =
                 comment.statements_before.checked_sub(1).and_then(|index| source.statements.get(index as usize));
             let statement = latest
                 .map(|latest| LineRange::between(texts, latest.span, latest.span))
-                .filter(|lines| lines.hold(&Location::from_span(texts, comment.span)));
+                .filter(|lines| lines.contains(&Location::from_span(texts, comment.span)));
             read.read_comment(texts, comment.span, registry, (&line, statement.as_ref().unwrap_or(&line)));
         }
         read
@@ -103,9 +105,9 @@ impl Allowances {
         was_run: impl Fn(&Rule) -> bool,
     ) -> Vec<Finding> {
         let mut allowances = Allowances::read(source, registry);
-        findings.retain(|finding| !allowances.silence(finding, None));
-        findings.extend(allowances.unused(was_run));
-        findings.extend(allowances.faults);
+        findings.retain(|finding| !allowances.suppress(finding, None));
+        findings.extend(allowances.unused_findings(was_run));
+        findings.extend(allowances.malformed_comments);
         findings.retain(|finding| levels.level(finding.rule, &finding.location.path) != Level::Off);
         sort_findings(&mut findings);
         findings
@@ -119,16 +121,16 @@ impl Allowances {
         covered: (&LineRange, &LineRange),
     ) {
         let fault = |span, message: String| Finding::new(&UNUSED_ALLOW, Location::from_span(texts, span), message);
-        match entries(texts.bytes(comment)) {
+        match allowed_rule_names(texts.bytes(comment)) {
             None => {}
-            Some(Err(message)) => self.faults.push(fault(comment, message.to_owned())),
+            Some(Err(message)) => self.malformed_comments.push(fault(comment, message.to_owned())),
             Some(Ok(entries)) => {
                 for (offset, word) in entries {
                     let start = comment.start + offset as u32;
                     let span = Span::new(start, start + word.len() as u32);
                     let retired = registry.find_retired(word);
                     match registry.find(word).or(retired.map(|retired| retired.successor)) {
-                        None => self.faults.push(fault(span, format!("Unknown rule '{word}'"))),
+                        None => self.malformed_comments.push(fault(span, format!("Unknown rule '{word}'"))),
                         Some(rule) => {
                             let (block, statement) = (covered.0.clone(), covered.1.clone());
                             // A comment that was written for a retired rule is never reported as needless.
@@ -142,16 +144,17 @@ impl Allowances {
     }
 
     /// Adds the `allow` comments of another file.
-    pub fn join(&mut self, other: Allowances) {
+    pub fn merge(&mut self, other: Allowances) {
         self.allowances.extend(other.allowances);
-        self.faults.extend(other.faults);
+        self.malformed_comments.extend(other.malformed_comments);
     }
 
     /// Returns whether a comment suppresses a finding, and marks that comment as used. The comment may cover the
     /// finding's own location, or `anchor`, the statement that the finding is about.
-    pub fn silence(&mut self, finding: &Finding, anchor: Option<&Location>) -> bool {
-        let is_covered =
-            |lines: &LineRange| lines.hold(&finding.location) || anchor.is_some_and(|location| lines.hold(location));
+    pub fn suppress(&mut self, finding: &Finding, anchor: Option<&Location>) -> bool {
+        let is_covered = |lines: &LineRange| {
+            lines.contains(&finding.location) || anchor.is_some_and(|location| lines.contains(location))
+        };
         let mut allowances = self.allowances.iter_mut().filter(|(_, allowance)| allowance.rule == finding.rule);
         match allowances.find(|((_, statement), allowance)| is_covered(statement) || is_covered(&allowance.block)) {
             Some((_, allowance)) if finding.rule.is_silenceable => {
@@ -164,7 +167,7 @@ impl Allowances {
 
     /// Returns a finding of rule F007 for each `allow` comment that suppressed nothing, if this run checks the allowed
     /// rule.
-    pub fn unused(&self, was_run: impl Fn(&Rule) -> bool) -> impl Iterator<Item = Finding> {
+    pub fn unused_findings(&self, was_run: impl Fn(&Rule) -> bool) -> impl Iterator<Item = Finding> {
         let unused = self.allowances.iter().filter(move |(_, allowance)| !allowance.is_used && was_run(allowance.rule));
         unused.map(|((location, _), Allowance { rule, .. })| {
             Finding::new(
@@ -177,22 +180,22 @@ impl Allowances {
 }
 
 /// Returns whether a text contains `camfort:`, in any letter case.
-fn has_key(text: &[u8]) -> bool {
-    let ends_key = |colon: usize| text[(colon + 1).saturating_sub(KEY.len())..=colon].eq_ignore_ascii_case(KEY);
+fn has_keyword(text: &[u8]) -> bool {
+    let ends_key = |colon: usize| text[(colon + 1).saturating_sub(KEYWORD.len())..=colon].eq_ignore_ascii_case(KEYWORD);
     memchr::memchr_iter(b':', text).any(ends_key)
 }
 
 /// Returns the rule names in a `camfort:` comment with their offsets, or `None` for any other comment.
-fn entries(comment: &[u8]) -> Option<Result<Vec<(usize, &str)>, &'static str>> {
+fn allowed_rule_names(comment: &[u8]) -> Option<Result<Vec<(usize, &str)>, &'static str>> {
     let text = comment.get(1..)?;
     let start = 1 + text.len() - text.trim_ascii_start().len();
-    let key = comment.get(start..start + KEY.len())?;
-    if !key.eq_ignore_ascii_case(KEY) {
+    let key = comment.get(start..start + KEYWORD.len())?;
+    if !key.eq_ignore_ascii_case(KEYWORD) {
         return None;
     }
     let expected = "Expected 'allow(CODE, ...)' after 'camfort:'";
-    let Ok(rest) = std::str::from_utf8(&comment[start + KEY.len()..]) else { return Some(Err(expected)) };
-    let base = start + KEY.len();
+    let Ok(rest) = std::str::from_utf8(&comment[start + KEYWORD.len()..]) else { return Some(Err(expected)) };
+    let base = start + KEYWORD.len();
     let list = rest.trim_start();
     let is_allow = list.get(..5).is_some_and(|word| word.eq_ignore_ascii_case("allow"));
     let rule_list = is_allow
@@ -219,13 +222,13 @@ mod tests {
 
     #[test]
     fn the_names_of_rules_are_found_with_their_places() {
-        assert_eq!(entries(b"! camfort: allow(S011)"), Some(Ok(vec![(17, "S011")])));
+        assert_eq!(allowed_rule_names(b"! camfort: allow(S011)"), Some(Ok(vec![(17, "S011")])));
         assert_eq!(
-            entries(b"c CAMFORT:Allow ( s011 , region-differs ) because"),
+            allowed_rule_names(b"c CAMFORT:Allow ( s011 , region-differs ) because"),
             Some(Ok(vec![(18, "s011"), (25, "region-differs")]))
         );
-        assert_eq!(entries(b"! see camfort: allow(S011)"), None);
-        assert_eq!(entries(b"!"), None);
+        assert_eq!(allowed_rule_names(b"! see camfort: allow(S011)"), None);
+        assert_eq!(allowed_rule_names(b"!"), None);
         for faulty in [
             "! camfort: allow",
             "! camfort: allow()",
@@ -233,7 +236,7 @@ mod tests {
             "! camfort: deny(S011)",
             "! camfort: allow(S011,)",
         ] {
-            assert!(matches!(entries(faulty.as_bytes()), Some(Err(_))), "{faulty}");
+            assert!(matches!(allowed_rule_names(faulty.as_bytes()), Some(Err(_))), "{faulty}");
         }
     }
 }

@@ -10,11 +10,11 @@ use std::sync::Arc;
 
 use rustc_hash::{FxHashSet, FxHasher};
 
-use super::snapshot::{ArrayUse, StatementSnapshot, UnitSnapshot, UseKind, own_name, top_name};
+use super::snapshot::{ArrayUse, StatementSnapshot, UnitSnapshot, UseKind, outermost_name, unqualified_name};
 
 /// The words of a file, as hashes.
 #[derive(Clone, Debug, Default)]
-pub struct Words {
+pub struct FileWords {
     all: FxHashSet<u64>,
     /// The words that follow MODULE, SUBROUTINE, FUNCTION, ENTRY and COMMON.
     defined: FxHashSet<u64>,
@@ -22,10 +22,10 @@ pub struct Words {
     modules: FxHashSet<u64>,
 }
 
-impl Words {
+impl FileWords {
     /// Collects the words of a source file, ignoring letter case.
     pub fn new(bytes: &[u8]) -> Self {
-        let mut words = Words::default();
+        let mut words = FileWords::default();
         let mut before = Vec::new();
         let is_part = |byte: &u8| byte.is_ascii_alphanumeric() || *byte == b'_';
         for word in bytes.split(|byte| !is_part(byte)).filter(|word| !word.is_empty()) {
@@ -48,19 +48,19 @@ impl Words {
     }
 
     /// Returns whether the file contains a word, which must be in lower case.
-    pub fn hold(&self, word: &str) -> bool {
+    pub fn contains(&self, word: &str) -> bool {
         self.all.contains(&hash(word.as_bytes()))
     }
 
     /// Returns whether the file defines a procedure, module or COMMON block with this name. For `part%procedure`, only
     /// the last name is used.
-    fn define(&self, name: &str) -> bool {
-        self.defined.contains(&hash(own_name(name).as_bytes()))
+    fn defines(&self, name: &str) -> bool {
+        self.defined.contains(&hash(unqualified_name(name).as_bytes()))
     }
 
     /// Merges the words of several files.
-    pub fn joined(files: impl IntoIterator<Item = Words>) -> Self {
-        let mut joined = Words::default();
+    pub fn union(files: impl IntoIterator<Item = FileWords>) -> Self {
+        let mut joined = FileWords::default();
         for words in files {
             joined.all.extend(words.all);
             joined.defined.extend(words.defined);
@@ -78,29 +78,29 @@ fn hash(word: &[u8]) -> u64 {
 
 /// The amount of analysis that an unchanged file needs, given the changes to other files.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Concern {
+pub enum Relevance {
     /// The file can be ignored.
     None,
     /// Only the modules that the file defines are needed.
-    Modules,
+    ModulesOnly,
     /// The file shares a name with a changed file, so its uses of the changed entities must be compared.
-    Mentions,
+    SharesNames,
     /// The file includes a changed file, so all its uses must be compared.
-    Compared,
+    IncludesChangedFile,
 }
 
 /// Decides how much analysis each unchanged file needs. `changed_words` contains the words of both versions of all changed
 /// files.
-pub fn concerns(changed_words: &Words, unchanged: &[Words]) -> Vec<Concern> {
-    let mut concerns = vec![Concern::None; unchanged.len()];
+pub fn relevance_of_files(changed_words: &FileWords, unchanged: &[FileWords]) -> Vec<Relevance> {
+    let mut concerns = vec![Relevance::None; unchanged.len()];
     // A module re-exports the modules that it uses, so a file that mentions an affected module is affected too.
     let mut defined = changed_words.defined.clone();
     let mut has_grown = true;
     while has_grown {
         has_grown = false;
         for (concern, words) in concerns.iter_mut().zip(unchanged) {
-            if *concern < Concern::Mentions && !words.all.is_disjoint(&defined) {
-                *concern = Concern::Mentions;
+            if *concern < Relevance::SharesNames && !words.all.is_disjoint(&defined) {
+                *concern = Relevance::SharesNames;
                 let previous_count = defined.len();
                 defined.extend(&words.modules);
                 has_grown |= defined.len() > previous_count;
@@ -109,18 +109,18 @@ pub fn concerns(changed_words: &Words, unchanged: &[Words]) -> Vec<Concern> {
     }
     for (concern, words) in concerns.iter_mut().zip(unchanged) {
         if !words.defined.is_disjoint(&changed_words.all) {
-            *concern = Concern::Mentions;
+            *concern = Relevance::SharesNames;
         }
     }
     let mut mentioned = changed_words.all.clone();
-    let compared = concerns.iter().zip(unchanged).filter(|(concern, _)| **concern == Concern::Mentions);
+    let compared = concerns.iter().zip(unchanged).filter(|(concern, _)| **concern == Relevance::SharesNames);
     compared.for_each(|(_, words)| mentioned.extend(&words.all));
     let mut has_grown = true;
     while has_grown {
         has_grown = false;
         for (concern, words) in concerns.iter_mut().zip(unchanged) {
-            if *concern == Concern::None && !words.modules.is_disjoint(&mentioned) {
-                *concern = Concern::Modules;
+            if *concern == Relevance::None && !words.modules.is_disjoint(&mentioned) {
+                *concern = Relevance::ModulesOnly;
                 mentioned.extend(&words.all);
                 has_grown = true;
             }
@@ -132,13 +132,13 @@ pub fn concerns(changed_words: &Words, unchanged: &[Words]) -> Vec<Concern> {
 /// Reduces the units of an unchanged file to the array uses that another file's change can affect, with their enclosing
 /// loops. A use is retained if its array is non-local and is named in a changed file, or if it is an argument of a
 /// procedure that a changed file defines. `changed_words` contains the words of both versions of all changed files.
-pub fn keep_concerned(units: &mut [UnitSnapshot], changed_words: &Words) {
-    let unit_names: FxHashSet<String> = units.iter().map(|unit| top_name(&unit.name).to_owned()).collect();
+pub fn retain_affected_uses(units: &mut [UnitSnapshot], changed_words: &FileWords) {
+    let unit_names: FxHashSet<String> = units.iter().map(|unit| outermost_name(&unit.name).to_owned()).collect();
     let is_concerned = |array_use: &ArrayUse| match &array_use.role {
-        UseKind::Argument(procedure, _) if changed_words.define(procedure) => true,
+        UseKind::Argument(procedure, _) if changed_words.defines(procedure) => true,
         _ => {
-            let is_local = array_use.array.contains("::") && unit_names.contains(top_name(&array_use.array));
-            !is_local && changed_words.hold(own_name(&array_use.array))
+            let is_local = array_use.array.contains("::") && unit_names.contains(outermost_name(&array_use.array));
+            !is_local && changed_words.contains(unqualified_name(&array_use.array))
         }
     };
     for unit in units {
@@ -156,10 +156,10 @@ pub fn keep_concerned(units: &mut [UnitSnapshot], changed_words: &Words) {
 mod tests {
     use super::*;
 
-    fn concerned(changed: &[&str], unchanged: &[&str]) -> Vec<Concern> {
-        let words = |text: &str| Words::new(text.as_bytes());
-        let unchanged: Vec<Words> = unchanged.iter().copied().map(words).collect();
-        concerns(&Words::joined(changed.iter().copied().map(words)), &unchanged)
+    fn relevances(changed: &[&str], unchanged: &[&str]) -> Vec<Relevance> {
+        let words = |text: &str| FileWords::new(text.as_bytes());
+        let unchanged: Vec<FileWords> = unchanged.iter().copied().map(words).collect();
+        relevance_of_files(&FileWords::union(changed.iter().copied().map(words)), &unchanged)
     }
 
     #[test]
@@ -174,7 +174,10 @@ mod tests {
             "subroutine two\n use through\nend",
             "subroutine three\n b = 0\nend",
         ];
-        use Concern::{Mentions, Modules, None};
-        assert_eq!(concerned(&changed, &unchanged), [Mentions, Mentions, Mentions, Modules, Mentions, Mentions, None]);
+        use Relevance::{ModulesOnly, None, SharesNames};
+        assert_eq!(
+            relevances(&changed, &unchanged),
+            [SharesNames, SharesNames, SharesNames, ModulesOnly, SharesNames, SharesNames, None]
+        );
     }
 }

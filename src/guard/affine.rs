@@ -22,10 +22,10 @@ pub(super) fn sum_of(expression: &Expression, names: &NameTable) -> TextualSum {
 }
 
 /// A function that converts an expression to a sum.
-type Evaluate<'e> = &'e dyn Fn(&Expression) -> TextualSum;
+type SumEvaluator<'e> = &'e dyn Fn(&Expression) -> TextualSum;
 
 /// Like [`sum_of`], but `value` converts the operands that are neither sums nor numbers.
-pub(super) fn sum_with(expression: &Expression, names: &NameTable, value: Evaluate<'_>) -> TextualSum {
+pub(super) fn sum_with(expression: &Expression, names: &NameTable, value: SumEvaluator<'_>) -> TextualSum {
     linear_sum(expression, &integer_literal, &mut |summand| Some(value(summand)))
         .unwrap_or_else(|| TextualSum::atom(text_of(expression, names)))
 }
@@ -41,18 +41,18 @@ pub(super) fn shifted(sum: &TextualSum, offset: i64) -> TextualSum {
 }
 
 /// Returns whether a sum is the given variable plus an optional constant.
-pub(super) fn is_over(sum: &TextualSum, variable: &str) -> bool {
+pub(super) fn is_offset_from(sum: &TextualSum, variable: &str) -> bool {
     sum.single_term().is_some_and(|(atom, coefficient)| atom == variable && coefficient == 1)
 }
 
 /// Renames the variables of a sum simultaneously, so that two names can be swapped.
 pub(super) fn renamed_sum(sum: &TextualSum, names: &FxHashMap<String, String>) -> TextualSum {
-    let replaced = sum.map_atoms(|atom| Ok::<_, Infallible>(renamed(atom, names)));
+    let replaced = sum.map_atoms(|atom| Ok::<_, Infallible>(renamed_text(atom, names)));
     replaced.ok().flatten().unwrap_or_else(|| sum.clone())
 }
 
 /// Replaces whole names in an expression's text simultaneously, so that two names can be swapped.
-pub(super) fn renamed(text: &str, names: &FxHashMap<String, String>) -> String {
+pub(super) fn renamed_text(text: &str, names: &FxHashMap<String, String>) -> String {
     if names.is_empty() { text.to_owned() } else { replace_names(text, &|name| names.get(name).cloned()) }
 }
 
@@ -130,7 +130,7 @@ pub enum SymbolicSubscript {
 
 impl SymbolicSubscript {
     /// Converts a subscript of a reference to its symbolic form.
-    pub fn from_argument(argument: &Argument, affine: Evaluate<'_>) -> Self {
+    pub fn from_argument(argument: &Argument, affine: SumEvaluator<'_>) -> Self {
         let bound = |bound: &Option<Box<Expression>>| bound.as_deref().map(affine);
         match &argument.value {
             ArgumentValue::Expression(index) => SymbolicSubscript::Index(affine(index)),
@@ -144,7 +144,7 @@ impl SymbolicSubscript {
     }
 
     /// Converts a dimension of a declaration to its symbolic form.
-    pub fn of_dimension(dimension: &DimensionSpec, affine: Evaluate<'_>) -> Self {
+    pub fn from_dimension(dimension: &DimensionSpec, affine: SumEvaluator<'_>) -> Self {
         match dimension {
             DimensionSpec::Explicit(None, upper) => SymbolicSubscript::Index(affine(upper)),
             DimensionSpec::Explicit(Some(lower), upper) => {
@@ -249,7 +249,7 @@ mod tests {
     fn sums_are_renamed_and_compared_by_their_terms() {
         let names = FxHashMap::from_iter([("i".to_owned(), "z".to_owned())]);
         assert_eq!(renamed_sum(&sum("i + n").0, &names), sum("n + z").0);
-        assert!(is_over(&sum("i - 3").0, "i") && !is_over(&sum("2*i").0, "i"));
+        assert!(is_offset_from(&sum("i - 3").0, "i") && !is_offset_from(&sum("2*i").0, "i"));
         assert_eq!(sum("i + n + 1").0.distance_from(&sum("n - 1 + i").0), Some(2));
     }
 }

@@ -7,16 +7,18 @@ use std::sync::Arc;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::affine::shifted;
-use super::layout::Layout;
+use super::layout::LayoutChange;
 use super::matching;
-use super::snapshot::{ArrayDeclaration, ArrayUse, Snapshot, StatementSnapshot, UnitSnapshot, list, own_name};
+use super::snapshot::{
+    ArrayDeclaration, ArrayUse, Snapshot, StatementSnapshot, UnitSnapshot, subscripts_text, unqualified_name,
+};
 
 /// One use of an array, with its statement and program unit.
 #[derive(Clone, Copy)]
 pub(super) struct UseSite<'s> {
     pub unit: &'s UnitSnapshot,
     pub statement: usize,
-    pub used: usize,
+    pub use_index: usize,
 }
 
 impl<'s> UseSite<'s> {
@@ -24,8 +26,8 @@ impl<'s> UseSite<'s> {
         &self.unit.statements[self.statement]
     }
 
-    pub(super) fn used(self) -> &'s ArrayUse {
-        &self.statement().uses[self.used]
+    pub(super) fn array_use(self) -> &'s ArrayUse {
+        &self.statement().uses[self.use_index]
     }
 }
 
@@ -39,7 +41,7 @@ pub(super) enum StatementPairs {
 
 impl StatementPairs {
     /// Returns the index of the old counterpart of a new statement.
-    pub(super) fn old(&self, new: usize) -> Option<usize> {
+    pub(super) fn old_index(&self, new: usize) -> Option<usize> {
         match self {
             StatementPairs::InOrder => Some(new),
             StatementPairs::ByNew(pairs) => pairs.get(&new).copied(),
@@ -51,7 +53,7 @@ impl StatementPairs {
 type MatchedUnit<'a, 's> = (&'s UnitSnapshot, &'s UnitSnapshot, &'a StatementPairs);
 
 /// Two versions of a program, with their corresponding units, statements and arrays matched.
-pub(super) struct Aligned<'s> {
+pub(super) struct AlignedVersions<'s> {
     pub old: &'s Snapshot,
     pub new: &'s Snapshot,
     /// The indices of the matched units, as (old, new).
@@ -59,7 +61,7 @@ pub(super) struct Aligned<'s> {
     /// For each unit of the new version, the corresponding old unit and the pairs of matching statements.
     pub statements: Vec<Option<(&'s UnitSnapshot, StatementPairs)>>,
     /// The new names of the units and arrays that were renamed.
-    pub names: Renamings,
+    pub renamings: Renamings,
 }
 
 /// The units and arrays that were renamed.
@@ -78,7 +80,7 @@ impl Renamings {
     }
 
     /// Returns the current name of an array, given its name in the old version.
-    pub(super) fn current(&self, array: &str) -> String {
+    pub(super) fn current_name(&self, array: &str) -> String {
         if let Some(new_name) = self.arrays.get(array) {
             return new_name.clone();
         }
@@ -92,28 +94,28 @@ impl Renamings {
     }
 }
 
-impl<'s> Aligned<'s> {
+impl<'s> AlignedVersions<'s> {
     /// Aligns the old and new versions of a program. `units` holds the indices of the matched units as (old, new).
     pub(super) fn new(old: &'s Snapshot, new: &'s Snapshot, units: Vec<(usize, usize)>) -> Self {
-        let mut aligned = Aligned {
+        let mut aligned = AlignedVersions {
             old,
             new,
             statements: new.units.iter().map(|_| None).collect(),
-            names: Renamings::default(),
+            renamings: Renamings::default(),
             units,
         };
         for &(old_index, new_index) in &aligned.units {
             let (old_unit, new_unit) = (&old.units[old_index], &new.units[new_index]);
             if old_unit.name != new_unit.name {
-                aligned.names.units.insert(old_unit.name.clone(), new_unit.name.clone());
+                aligned.renamings.units.insert(old_unit.name.clone(), new_unit.name.clone());
             }
         }
         let renamed: Vec<(String, String)> = aligned
             .units
             .iter()
-            .flat_map(|&(old_index, new_index)| aligned.renamed_in(&old.units[old_index], &new.units[new_index]))
+            .flat_map(|&(old_index, new_index)| aligned.renamed_arrays(&old.units[old_index], &new.units[new_index]))
             .collect();
-        aligned.names.arrays.extend(renamed);
+        aligned.renamings.arrays.extend(renamed);
         aligned.align(None);
         aligned
     }
@@ -122,7 +124,7 @@ impl<'s> Aligned<'s> {
     /// were all updated correctly are matched first. This distinguishes statements that differ only in their
     /// subscripts. Without layouts, subscripts would mislead, because after a swap `a(1,j)` corresponds to the old
     /// `a(j,1)`.
-    pub(super) fn align(&mut self, layouts: Option<&FxHashMap<String, Layout>>) {
+    pub(super) fn align(&mut self, layouts: Option<&FxHashMap<String, LayoutChange>>) {
         for &(old_index, new_index) in &self.units {
             let (old_unit, new_unit) = (&self.old.units[old_index], &self.new.units[new_index]);
             // If no statement was added or removed, the order determines the pairs.
@@ -132,20 +134,25 @@ impl<'s> Aligned<'s> {
                 continue;
             }
             let names = old_unit.statements.iter().flat_map(|statement| &statement.uses).filter_map(|array_use| {
-                let new_name = self.names.arrays.get(&*array_use.array)?;
-                Some((array_use.name.to_string(), own_name(new_name).to_owned()))
+                let new_name = self.renamings.arrays.get(&*array_use.array)?;
+                Some((array_use.name.to_string(), unqualified_name(new_name).to_owned()))
             });
             let names: FxHashMap<String, String> = names.collect();
             let layout_of = |array: &str| layouts.and_then(|layouts| layouts.get(array));
             // If only unlike statements came or went, the order still determines the pairs of the others.
-            let is_in_order = shared_texts(old_unit, new_unit) == shared_texts(new_unit, old_unit);
+            let is_in_order =
+                shared_statement_hashes(old_unit, new_unit) == shared_statement_hashes(new_unit, old_unit);
             // Transform old subscripts to the new layout, and omit the new dimensions on both sides.
             let token_of = |statement: &StatementSnapshot, is_old: bool| {
                 if layouts.is_none() || is_in_order && !statement.uses.is_empty() {
                     return statement.hash;
                 }
-                token(statement, &|array_use| {
-                    let array = if is_old { self.names.current(&array_use.array) } else { array_use.array.to_string() };
+                statement_token(statement, &|array_use| {
+                    let array = if is_old {
+                        self.renamings.current_name(&array_use.array)
+                    } else {
+                        array_use.array.to_string()
+                    };
                     let subscripts = array_use.subscripts.as_ref().map(|subscripts| match layout_of(&array) {
                         Some(layout) if subscripts.len() == if is_old { layout.old_rank } else { layout.rank() } => {
                             let dimension_text = |(new, from): (usize, &Option<usize>)| match from {
@@ -155,17 +162,20 @@ impl<'s> Aligned<'s> {
                                 Some(_) => subscripts[new].to_string(),
                                 None => String::new(),
                             };
-                            layout.from.iter().enumerate().map(dimension_text).collect::<Vec<_>>().join(",")
+                            layout.old_dimensions.iter().enumerate().map(dimension_text).collect::<Vec<_>>().join(",")
                         }
-                        _ => list(Some(subscripts)),
+                        _ => subscripts_text(Some(subscripts)),
                     });
                     (array, subscripts)
                 })
             };
             let old_tokens: Vec<u64> = old_unit.statements.iter().map(|statement| token_of(statement, true)).collect();
             let new_tokens: Vec<u64> = new_unit.statements.iter().map(|statement| token_of(statement, false)).collect();
-            let pairs =
-                matching::statements((&old_unit.statements, &old_tokens), (&new_unit.statements, &new_tokens), &names);
+            let pairs = matching::match_statements(
+                (&old_unit.statements, &old_tokens),
+                (&new_unit.statements, &new_tokens),
+                &names,
+            );
             let by_new = pairs.into_iter().map(|(old, new)| (new, old)).collect();
             self.statements[new_index] = Some((old_unit, StatementPairs::ByNew(by_new)));
         }
@@ -173,12 +183,16 @@ impl<'s> Aligned<'s> {
 
     /// Finds the renamed arrays of a unit. A removed array and an added array are paired if they have the same type,
     /// kind and bounds, and no other removed or added array does.
-    fn renamed_in(&self, old: &'s UnitSnapshot, new: &'s UnitSnapshot) -> Vec<(String, String)> {
+    fn renamed_arrays(&self, old: &'s UnitSnapshot, new: &'s UnitSnapshot) -> Vec<(String, String)> {
         let is_declared_in =
             |unit: &UnitSnapshot, array: &str| unit.arrays.iter().any(|declared| declared.array == array);
-        let removed_arrays: Vec<&ArrayDeclaration> =
-            old.arrays.iter().filter(|declared| !is_declared_in(new, &self.names.current(&declared.array))).collect();
-        let is_new = |array: &str| old.arrays.iter().all(|declared| self.names.current(&declared.array) != array);
+        let removed_arrays: Vec<&ArrayDeclaration> = old
+            .arrays
+            .iter()
+            .filter(|declared| !is_declared_in(new, &self.renamings.current_name(&declared.array)))
+            .collect();
+        let is_new =
+            |array: &str| old.arrays.iter().all(|declared| self.renamings.current_name(&declared.array) != array);
         let added_arrays: Vec<&ArrayDeclaration> =
             new.arrays.iter().filter(|declared| is_new(&declared.array)).collect();
         let is_kind =
@@ -204,16 +218,16 @@ impl<'s> Aligned<'s> {
     }
 
     /// Returns the current names of the arrays for which the subscripts of at least one use changed.
-    pub(super) fn moved(&self) -> FxHashSet<&'s str> {
+    pub(super) fn arrays_with_changed_subscripts(&self) -> FxHashSet<&'s str> {
         let mut moved_arrays = FxHashSet::default();
         for (unit, old_unit, pairs) in self.matched_units() {
             // Shared statements are equal. After a renaming, however, their uses may not pair by position.
-            if self.names.is_empty() && Arc::ptr_eq(&unit.statements, &old_unit.statements) {
+            if self.renamings.is_empty() && Arc::ptr_eq(&unit.statements, &old_unit.statements) {
                 continue;
             }
             self.visit_uses((unit, old_unit, pairs), &|_| true, &mut |before, new_site| {
-                if before.used().subscripts != new_site.used().subscripts {
-                    moved_arrays.insert(&*new_site.used().array);
+                if before.array_use().subscripts != new_site.array_use().subscripts {
+                    moved_arrays.insert(&*new_site.array_use().array);
                 }
             });
         }
@@ -222,12 +236,15 @@ impl<'s> Aligned<'s> {
 
     /// Returns the matched uses as (old, new), grouped by array. Only the arrays that `is_wanted` accepts are included,
     /// because the uses of all arrays would need too much memory.
-    pub(super) fn uses(&self, is_wanted: &dyn Fn(&str) -> bool) -> FxHashMap<&'s str, Vec<(UseSite<'s>, UseSite<'s>)>> {
+    pub(super) fn matched_uses(
+        &self,
+        is_wanted: &dyn Fn(&str) -> bool,
+    ) -> FxHashMap<&'s str, Vec<(UseSite<'s>, UseSite<'s>)>> {
         let mut uses: FxHashMap<&str, Vec<(UseSite<'s>, UseSite<'s>)>> = FxHashMap::default();
         for matched in self.matched_units() {
             self.visit_uses(matched, is_wanted, &mut |before, new_site| {
-                if is_wanted(&new_site.used().array) {
-                    uses.entry(&*new_site.used().array).or_default().push((before, new_site));
+                if is_wanted(&new_site.array_use().array) {
+                    uses.entry(&*new_site.array_use().array).or_default().push((before, new_site));
                 }
             });
         }
@@ -250,22 +267,22 @@ impl<'s> Aligned<'s> {
     ) {
         for (new_index, new) in unit.statements.iter().enumerate() {
             let Some(before) =
-                pairs.old(new_index).filter(|_| new.uses.iter().any(|array_use| is_wanted(&array_use.array)))
+                pairs.old_index(new_index).filter(|_| new.uses.iter().any(|array_use| is_wanted(&array_use.array)))
             else {
                 continue;
             };
             for (old_use, new_use) in
-                matching::uses(&old_unit.statements[before], new, &|array| self.names.current(array))
+                matching::match_uses(&old_unit.statements[before], new, &|array| self.renamings.current_name(array))
             {
-                let before = UseSite { unit: old_unit, statement: before, used: old_use };
-                visit(before, UseSite { unit, statement: new_index, used: new_use });
+                let before = UseSite { unit: old_unit, statement: before, use_index: old_use };
+                visit(before, UseSite { unit, statement: new_index, use_index: new_use });
             }
         }
     }
 }
 
 /// Returns the hashes of the statements of `unit` that use an array and whose text also occurs in `other_unit`, in order.
-fn shared_texts(unit: &UnitSnapshot, other_unit: &UnitSnapshot) -> Vec<u64> {
+fn shared_statement_hashes(unit: &UnitSnapshot, other_unit: &UnitSnapshot) -> Vec<u64> {
     let texts: FxHashSet<u64> = other_unit.statements.iter().map(|statement| statement.hash).collect();
     let with_arrays = unit.statements.iter().filter(|statement| !statement.uses.is_empty());
     with_arrays.map(|statement| statement.hash).filter(|hash| texts.contains(hash)).collect()
@@ -273,7 +290,7 @@ fn shared_texts(unit: &UnitSnapshot, other_unit: &UnitSnapshot) -> Vec<u64> {
 
 /// Hashes a statement with its loop bounds and array uses, for matching. `use_key` returns the array and the subscripts
 /// to hash for a use.
-fn token(statement: &StatementSnapshot, use_key: &dyn Fn(&ArrayUse) -> (String, Option<String>)) -> u64 {
+fn statement_token(statement: &StatementSnapshot, use_key: &dyn Fn(&ArrayUse) -> (String, Option<String>)) -> u64 {
     let mut hasher = DefaultHasher::new();
     (statement.hash, &statement.head).hash(&mut hasher);
     for enclosing_loop in &statement.loops {

@@ -13,7 +13,7 @@ use camfort_project::workspace::{SourceOptions, revision};
 /// # Errors
 ///
 /// If the base cannot be used for a comparison, or is both a path and a revision.
-pub fn open(
+pub fn open_base(
     name: &str,
     named_paths: &[PathBuf],
     files: Vec<PathBuf>,
@@ -26,8 +26,8 @@ pub fn open(
         bail!("'{name}' is both a path and a git revision: write './{name}' for the path, or the id of the commit");
     }
     if path.is_dir() {
-        return program::with_directory(path, named_paths, options, exclusions);
+        return program::versions_from_directory(path, named_paths, options, exclusions);
     }
-    program::with_revision(name, named_paths, files, options, exclusions)
+    program::versions_from_revision(name, named_paths, files, options, exclusions)
         .with_context(|| format!("'{name}' is not a directory"))
 }

@@ -8,7 +8,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::snapshot::{StatementSnapshot, UnitSnapshot};
 
 /// Returns the views of a file in all its configurations and with OpenMP, the primary configuration first.
-pub(super) fn builds<'p>(view: &FileView<'p>) -> Vec<FileView<'p>> {
+pub(super) fn configuration_views<'p>(view: &FileView<'p>) -> Vec<FileView<'p>> {
     view.configurations().into_iter().chain(view.with_openmp()).collect()
 }
 

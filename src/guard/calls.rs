@@ -5,11 +5,11 @@ use camfort_syntax::intrinsics::{self, ResultShape};
 use rustc_hash::FxHashMap;
 
 use super::affine::SymbolicSubscript;
-use super::aligned::Aligned;
+use super::aligned::AlignedVersions;
 use super::changes::ChangedArrays;
-use super::disambiguate::{nearest, plain_name};
+use super::disambiguate::{nearest_file, plain_name};
 use super::report::UseClass;
-use super::snapshot::{ArrayDeclaration, ArrayUse, Snapshot, UnitSnapshot, UseKind, list, own_name};
+use super::snapshot::{ArrayDeclaration, ArrayUse, Snapshot, UnitSnapshot, UseKind, subscripts_text, unqualified_name};
 use super::verdict::UseVerdict;
 
 /// The procedures of the old and new program, by name.
@@ -20,25 +20,25 @@ pub(super) struct ProceduresByName<'a, 's> {
 }
 
 impl<'a, 's> ProceduresByName<'a, 's> {
-    pub(super) fn new(aligned: &Aligned<'s>, changes: &'a ChangedArrays<'s>) -> Self {
-        ProceduresByName { changes, old: by_name(aligned.old), new: by_name(aligned.new) }
+    pub(super) fn new(aligned: &AlignedVersions<'s>, changes: &'a ChangedArrays<'s>) -> Self {
+        ProceduresByName { changes, old: procedures_by_name(aligned.old), new: procedures_by_name(aligned.new) }
     }
 
     /// Returns the old and new version of a procedure that both versions of a unit call.
     pub(super) fn callees(&self, [old, new]: [&UnitSnapshot; 2], procedure: &str) -> Option<[&'s UnitSnapshot; 2]> {
-        Some([callee(&self.old, old, procedure)?, callee(&self.new, new, procedure)?])
+        Some([find_callee(&self.old, old, procedure)?, find_callee(&self.new, new, procedure)?])
     }
 
     /// Returns whether an element is passed to a dummy argument that is not known to be a scalar.
     pub(super) fn may_start_sequence(&self, unit: &UnitSnapshot, array_use: &ArrayUse) -> bool {
         let UseKind::Argument(procedure, _) = &array_use.role else { return false };
         effective_rank(array_use, 1) == Some(0)
-            && (callee(&self.new, unit, procedure).is_none() || self.is_row(unit, array_use))
+            && (find_callee(&self.new, unit, procedure).is_none() || self.is_sequence_associated(unit, array_use))
     }
 
     /// Returns whether a procedure is an intrinsic that depends on neither the number nor the order of an array's
     /// dimensions.
-    pub(super) fn is_indifferent(&self, procedure: &str) -> bool {
+    pub(super) fn is_layout_independent(&self, procedure: &str) -> bool {
         intrinsics::procedure(procedure).is_some_and(|row| match row.shape {
             ResultShape::Reduction => true,
             ResultShape::Scalar => row.class == intrinsics::IntrinsicClass::Inquiry,
@@ -50,9 +50,9 @@ impl<'a, 's> ProceduresByName<'a, 's> {
     }
 
     /// Returns whether an element or section is passed to a dummy argument of another rank, by sequence association.
-    pub(super) fn is_row(&self, unit: &UnitSnapshot, array_use: &ArrayUse) -> bool {
+    pub(super) fn is_sequence_associated(&self, unit: &UnitSnapshot, array_use: &ArrayUse) -> bool {
         let UseKind::Argument(procedure, position) = &array_use.role else { return false };
-        let dummy = dummy(&self.new, unit, procedure, position);
+        let dummy = dummy_declaration(&self.new, unit, procedure, position);
         dummy.is_some_and(|dummy| effective_rank(array_use, 0) != Some(dummy.bounds.len()))
     }
 
@@ -80,7 +80,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
             if self.changes.is_changed(&changed) && self.changes.layout(&body_array, declared.bounds.len()) != layout {
                 let reason = format!(
                     "'{body_dummy}{}' in this interface body does not match the new layout of '{dummy}' in '{name}'",
-                    list(Some(&declared.bounds))
+                    subscripts_text(Some(&declared.bounds))
                 );
                 stale_declarations.push((declared, reason));
             }
@@ -89,9 +89,9 @@ impl<'a, 's> ProceduresByName<'a, 's> {
     }
 
     /// Returns whether an array is passed to a dummy argument whose layout changed.
-    pub(super) fn is_for_changed(&self, unit: &UnitSnapshot, array_use: &ArrayUse) -> bool {
+    pub(super) fn is_passed_to_changed_dummy(&self, unit: &UnitSnapshot, array_use: &ArrayUse) -> bool {
         let UseKind::Argument(procedure, position) = &array_use.role else { return false };
-        let dummy = dummy(&self.new, unit, procedure, position);
+        let dummy = dummy_declaration(&self.new, unit, procedure, position);
         dummy.is_some_and(|dummy| self.changes.is_changed(&dummy.array))
     }
 
@@ -108,8 +108,8 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         else {
             return None;
         };
-        let old_dummy = dummy(&self.old, before.unwrap_or(unit), old_procedure, old_position)?;
-        let new_dummy = dummy(&self.new, unit, procedure, position)?;
+        let old_dummy = dummy_declaration(&self.old, before.unwrap_or(unit), old_procedure, old_position)?;
+        let new_dummy = dummy_declaration(&self.new, unit, procedure, position)?;
         let (old_rank, new_rank) = self.changes.ranks(&new.array)?;
         let actual_before = effective_rank(old, old_rank)?;
         let actual_now = effective_rank(new, new_rank)?;
@@ -117,7 +117,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         if actual_before != old_dummy.bounds.len() {
             return None;
         }
-        let bounds_text = |declaration: &ArrayDeclaration| list(Some(&declaration.bounds));
+        let bounds_text = |declaration: &ArrayDeclaration| subscripts_text(Some(&declaration.bounds));
         if actual_now != new_dummy.bounds.len()
             && new_dummy.bounds.iter().any(|bound| matches!(bound, SymbolicSubscript::Star(_)))
         {
@@ -128,31 +128,31 @@ impl<'a, 's> ProceduresByName<'a, 's> {
             let reason = format!(
                 "'{}' has rank {actual_now}, but the dummy argument '{}{}' of '{procedure}' has rank {}",
                 new.text(),
-                own_name(&new_dummy.array),
+                unqualified_name(&new_dummy.array),
                 bounds_text(new_dummy),
                 new_dummy.bounds.len()
             );
-            return Some(UseVerdict::new(UseClass::Argument, reason));
+            return Some(UseVerdict::new(UseClass::ArgumentMismatch, reason));
         }
         if new.subscripts.is_some() || old.subscripts.is_some() {
             return None;
         }
         let actual_layout = self.changes.layout(&new.array, new_rank);
         let dummy_layout = self.changes.layout(&new_dummy.array, new_dummy.bounds.len());
-        if actual_layout.from != dummy_layout.from {
+        if actual_layout.old_dimensions != dummy_layout.old_dimensions {
             let reason = format!(
                 "The dimensions of '{}' no longer match the dummy argument '{}{}' of '{procedure}'",
                 new.name,
-                own_name(&new_dummy.array),
+                unqualified_name(&new_dummy.array),
                 bounds_text(new_dummy)
             );
-            return Some(UseVerdict::new(UseClass::Argument, reason));
+            return Some(UseVerdict::new(UseClass::ArgumentMismatch, reason));
         }
-        Some(UseVerdict::follows())
+        Some(UseVerdict::up_to_date())
     }
 }
 
-fn by_name(snapshot: &Snapshot) -> FxHashMap<&str, Vec<&UnitSnapshot>> {
+fn procedures_by_name(snapshot: &Snapshot) -> FxHashMap<&str, Vec<&UnitSnapshot>> {
     let mut by_name: FxHashMap<&str, Vec<&UnitSnapshot>> = FxHashMap::default();
     for unit in snapshot.units.iter().filter(|unit| !unit.dummies.is_empty()) {
         by_name.entry(plain_name(&unit.name)).or_default().push(unit);
@@ -161,13 +161,13 @@ fn by_name(snapshot: &Snapshot) -> FxHashMap<&str, Vec<&UnitSnapshot>> {
 }
 
 /// Returns the declaration of a procedure's dummy array at the given argument position.
-fn dummy<'s>(
+fn dummy_declaration<'s>(
     procedures: &FxHashMap<&'s str, Vec<&'s UnitSnapshot>>,
     from: &UnitSnapshot,
     procedure: &str,
     position: &str,
 ) -> Option<&'s ArrayDeclaration> {
-    let unit = callee(procedures, from, procedure)?;
+    let unit = find_callee(procedures, from, procedure)?;
     let qualified_name = format!("{}::{}", unit.name, dummy_name(unit, position)?);
     unit.arrays.iter().find(|declared| declared.array == qualified_name)
 }
@@ -181,7 +181,7 @@ pub(super) fn dummy_name<'s>(unit: &'s UnitSnapshot, position: &str) -> Option<&
 }
 
 /// Looks up a procedure in the innermost host scope, or else in the file whose path is closest.
-fn callee<'s>(
+fn find_callee<'s>(
     procedures: &FxHashMap<&'s str, Vec<&'s UnitSnapshot>>,
     from: &UnitSnapshot,
     procedure: &str,
@@ -201,7 +201,7 @@ fn callee<'s>(
         (Some(unit), _) => unit,
         (None, []) => units.first()?,
         (None, candidates) => {
-            let file = nearest(candidates.iter().map(|unit| &unit.file), &from.file)?;
+            let file = nearest_file(candidates.iter().map(|unit| &unit.file), &from.file)?;
             candidates.iter().find(|unit| unit.file == *file)?
         }
     };

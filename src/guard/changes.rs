@@ -5,118 +5,127 @@ use std::collections::BTreeMap;
 use rustc_hash::FxHashMap;
 
 use super::affine::SymbolicSubscript;
-use super::aligned::{Aligned, Renamings, UseSite};
-use super::layout::{self, Layout};
+use super::aligned::{AlignedVersions, Renamings, UseSite};
+use super::layout::{self, LayoutChange};
 use super::report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
-use super::snapshot::{ArrayDeclaration, Provenance, Snapshot, UnitSnapshot, UseKind, list, own_name};
-use super::verdict::{LoopChange, Pair};
+use super::snapshot::{
+    ArrayDeclaration, Provenance, Snapshot, UnitSnapshot, UseKind, subscripts_text, unqualified_name,
+};
+use super::verdict::{LoopChange, UsePair};
 
 /// The declarations of an array in one program version, and the bounds of its allocations. A COMMON array has one
 /// declaration per unit.
 #[derive(Default)]
 struct ProgramDeclarations<'s> {
-    all: Vec<&'s ArrayDeclaration>,
-    allocated: BTreeMap<&'s [SymbolicSubscript], &'s Provenance>,
+    declarations: Vec<&'s ArrayDeclaration>,
+    allocations: BTreeMap<&'s [SymbolicSubscript], &'s Provenance>,
 }
 
 /// The old and new declarations of an array.
 #[derive(Default)]
 struct DeclarationPair<'s> {
-    before: ProgramDeclarations<'s>,
-    now: ProgramDeclarations<'s>,
+    old: ProgramDeclarations<'s>,
+    new: ProgramDeclarations<'s>,
 }
 
 /// The arrays whose declarations or allocations differ between the two program versions.
 pub(super) struct ChangedArrays<'s> {
-    declared: FxHashMap<String, DeclarationPair<'s>>,
-    layouts: FxHashMap<String, Layout>,
+    declarations: FxHashMap<String, DeclarationPair<'s>>,
+    layouts: FxHashMap<String, LayoutChange>,
     /// The old and new bounds of each array, keyed by the array's name.
     pub bounds: FxHashMap<String, (Vec<SymbolicSubscript>, Vec<SymbolicSubscript>)>,
     /// The new names of the units and arrays that were renamed.
-    pub names: Renamings,
+    pub renamings: Renamings,
     /// Whether any unit applies LBOUND or UBOUND to an array whose indices shifted. The result may reach any index.
-    pub is_shift_inquired: bool,
+    pub has_shifted_bound_inquiry: bool,
 }
 
 impl<'s> ChangedArrays<'s> {
-    pub(super) fn new(aligned: &Aligned<'s>) -> Self {
+    pub(super) fn new(aligned: &AlignedVersions<'s>) -> Self {
         let mut declared: FxHashMap<String, DeclarationPair<'s>> = FxHashMap::default();
-        let old_name = |array: &str| aligned.names.current(array);
-        add_declarations(&mut declared, aligned.old, &old_name, |declared| &mut declared.before);
-        add_declarations(&mut declared, aligned.new, &str::to_owned, |declared| &mut declared.now);
-        let moved_arrays = aligned.moved();
+        let old_name = |array: &str| aligned.renamings.current_name(array);
+        add_declarations(&mut declared, aligned.old, &old_name, |declared| &mut declared.old);
+        add_declarations(&mut declared, aligned.new, &str::to_owned, |declared| &mut declared.new);
+        let moved_arrays = aligned.arrays_with_changed_subscripts();
         let mut bounds: FxHashMap<String, (Vec<SymbolicSubscript>, Vec<SymbolicSubscript>)> = FxHashMap::default();
         for (array, declared) in &declared {
-            let (Some(before), Some(new_bounds)) = (declared.bounds_before(), declared.bounds_now()) else { continue };
+            let (Some(before), Some(new_bounds)) = (declared.old_bounds(), declared.new_bounds()) else { continue };
             if before != new_bounds || moved_arrays.contains(array.as_str()) {
                 bounds.insert(array.clone(), (before.to_vec(), new_bounds.to_vec()));
             }
         }
-        let uses = aligned.uses(&|array| bounds.contains_key(array));
+        let uses = aligned.matched_uses(&|array| bounds.contains_key(array));
         let layout = |(array, (before, new_bounds)): (&String, &(Vec<SymbolicSubscript>, Vec<SymbolicSubscript>))| {
             let uses = uses.get(array.as_str()).map(Vec::as_slice).unwrap_or_default();
-            (array.clone(), layout::deduce(before, new_bounds, &|layout| votes(layout, uses)))
+            (array.clone(), layout::deduce_layout(before, new_bounds, &|layout| count_votes(layout, uses)))
         };
-        let layouts: FxHashMap<String, Layout> = bounds.iter().map(layout).collect();
+        let layouts: FxHashMap<String, LayoutChange> = bounds.iter().map(layout).collect();
         let statements = aligned.new.units.iter().flat_map(|unit| unit.statements.iter());
         let is_shift_inquired = statements.flat_map(|statement| &statement.uses).any(|array_use| {
             let (UseKind::Inquiry(name, _) | UseKind::Argument(name, _)) = &array_use.role else { return false };
-            matches!(&**name, "lbound" | "ubound") && layouts.get(&*array_use.array).is_some_and(Layout::shifts_indices)
+            matches!(&**name, "lbound" | "ubound")
+                && layouts.get(&*array_use.array).is_some_and(LayoutChange::shifts_indices)
         });
-        ChangedArrays { declared, layouts, bounds, names: aligned.names.clone(), is_shift_inquired }
+        ChangedArrays {
+            declarations: declared,
+            layouts,
+            bounds,
+            renamings: aligned.renamings.clone(),
+            has_shifted_bound_inquiry: is_shift_inquired,
+        }
     }
 
     /// Returns the change of dimensions for each array that changed, omitting the arrays whose dimensions cannot be
     /// matched.
-    pub(super) fn changed_layouts(&self) -> FxHashMap<String, Layout> {
-        let changed = self.layouts.iter().filter(|(_, layout)| layout.is_known && !layout.is_same());
+    pub(super) fn changed_layouts(&self) -> FxHashMap<String, LayoutChange> {
+        let changed = self.layouts.iter().filter(|(_, layout)| layout.is_known && !layout.is_identity());
         changed.map(|(array, layout)| (array.clone(), layout.clone())).collect()
     }
 
     /// Returns whether the dimensions of an array changed.
     pub(super) fn is_changed(&self, array: &str) -> bool {
-        self.layouts.get(array).is_some_and(|layout| !layout.is_same())
+        self.layouts.get(array).is_some_and(|layout| !layout.is_identity())
     }
 
     /// Returns the mapping from an array's old dimensions to its new dimensions. `rank` is the rank to assume if the
     /// array did not change.
-    pub(super) fn layout(&self, array: &str, rank: usize) -> Layout {
-        self.layouts.get(array).cloned().unwrap_or_else(|| Layout::same(rank))
+    pub(super) fn layout(&self, array: &str, rank: usize) -> LayoutChange {
+        self.layouts.get(array).cloned().unwrap_or_else(|| LayoutChange::identity(rank))
     }
 
     /// Returns whether the bounds of an array imply its layout, without the evidence of its uses.
     pub(super) fn is_implied_by_bounds(&self, array: &str) -> bool {
         self.bounds.get(array).is_some_and(|(before, new_bounds)| {
-            let layout = layout::deduce(before, new_bounds, &|_| 0);
+            let layout = layout::deduce_layout(before, new_bounds, &|_| 0);
             let keeps_extent = |&(old, new): &(usize, usize)| {
                 old == new && layout.shift[new] == 0 || layout::has_same_extent(&before[old], &new_bounds[new])
             };
-            self.layouts.get(array) == Some(&layout) && layout.kept().iter().all(keeps_extent)
+            self.layouts.get(array) == Some(&layout) && layout.common_dimensions().iter().all(keeps_extent)
         })
     }
 
     /// Returns the old and new declared rank of an array.
     pub(super) fn ranks(&self, array: &str) -> Option<(usize, usize)> {
-        let declared = self.declared.get(array)?;
-        Some((declared.bounds_before()?.len(), declared.bounds_now()?.len()))
+        let declared = self.declarations.get(array)?;
+        Some((declared.old_bounds()?.len(), declared.new_bounds()?.len()))
     }
 
     /// Returns a report for each array whose declaration changed.
-    pub(super) fn reported(&self) -> FxHashMap<String, ArrayReport> {
+    pub(super) fn reports(&self) -> FxHashMap<String, ArrayReport> {
         let mut arrays = FxHashMap::default();
-        for (name, declared) in &self.declared {
-            let (before, new_declaration) = (declared.before.all.first(), declared.changed_now());
+        for (name, declared) in &self.declarations {
+            let (before, new_declaration) = (declared.old.declarations.first(), declared.changed_declaration());
             let (Some(before), Some(new_declaration)) = (before, new_declaration) else { continue };
             let layout = self.layout(name, new_declaration.bounds.len());
             let mut array = ArrayReport {
                 array: name.clone(),
-                before: Some((*before).clone()),
-                now: Some(new_declaration.clone()),
+                old_declaration: Some((*before).clone()),
+                new_declaration: Some(new_declaration.clone()),
                 allocation: declared
                     .changed_allocation()
-                    .filter(|_| !layout.is_same() && before.bounds == new_declaration.bounds),
+                    .filter(|_| !layout.is_identity() && before.bounds == new_declaration.bounds),
                 uses: Vec::new(),
-                gone: 0,
+                removed_uses: 0,
                 layout,
             };
             if array.is_changed() {
@@ -131,32 +140,32 @@ impl<'s> ChangedArrays<'s> {
 impl<'s> DeclarationPair<'s> {
     /// Returns a current declaration whose bounds do not occur in the old version, or else the first current
     /// declaration.
-    fn changed_now(&self) -> Option<&'s ArrayDeclaration> {
+    fn changed_declaration(&self) -> Option<&'s ArrayDeclaration> {
         let is_new = |declaration: &&&'s ArrayDeclaration| {
-            self.before.all.iter().all(|before| before.bounds != declaration.bounds)
+            self.old.declarations.iter().all(|before| before.bounds != declaration.bounds)
         };
-        self.now.all.iter().find(is_new).or(self.now.all.first()).copied()
+        self.new.declarations.iter().find(is_new).or(self.new.declarations.first()).copied()
     }
 
-    fn bounds_before(&self) -> Option<&'s [SymbolicSubscript]> {
-        let declared = self.before.all.first()?.bounds.as_ref();
-        Some(self.before.allocations_of(declared).next().unwrap_or(declared))
+    fn old_bounds(&self) -> Option<&'s [SymbolicSubscript]> {
+        let declared = self.old.declarations.first()?.bounds.as_ref();
+        Some(self.old.allocations_of(declared).next().unwrap_or(declared))
     }
 
     /// Returns bounds of the array that occur in the current version but not in the old version, if there are any.
-    fn bounds_now(&self) -> Option<&'s [SymbolicSubscript]> {
-        let declared = self.changed_now()?.bounds.as_ref();
-        let new = self.now.allocations_of(declared).find(|bounds| !self.before.allocated.contains_key(bounds));
-        Some(new.or_else(|| self.now.allocations_of(declared).next()).unwrap_or(declared))
+    fn new_bounds(&self) -> Option<&'s [SymbolicSubscript]> {
+        let declared = self.changed_declaration()?.bounds.as_ref();
+        let new = self.new.allocations_of(declared).find(|bounds| !self.old.allocations.contains_key(bounds));
+        Some(new.or_else(|| self.new.allocations_of(declared).next()).unwrap_or(declared))
     }
 
     fn changed_allocation(&self) -> Option<ChangedAllocation> {
-        let (before, new_bounds) = (self.bounds_before()?, self.bounds_now()?);
-        let location = Provenance::clone(self.now.allocated.get(new_bounds)?);
+        let (before, new_bounds) = (self.old_bounds()?, self.new_bounds()?);
+        let location = Provenance::clone(self.new.allocations.get(new_bounds)?);
         (before != new_bounds).then(|| ChangedAllocation {
-            before: list(Some(before)),
-            now: list(Some(new_bounds)),
-            place: location,
+            old_bounds: subscripts_text(Some(before)),
+            new_bounds: subscripts_text(Some(new_bounds)),
+            location,
         })
     }
 
@@ -165,18 +174,18 @@ impl<'s> DeclarationPair<'s> {
     fn stale_declarations(&self, changed: &'s ArrayDeclaration) -> Vec<ComparedUse> {
         let is_old = |declaration: &&&ArrayDeclaration| {
             declaration.bounds != changed.bounds
-                && self.before.all.iter().any(|before| before.bounds == declaration.bounds)
+                && self.old.declarations.iter().any(|before| before.bounds == declaration.bounds)
         };
         let outcome = |declaration: &&ArrayDeclaration| {
             let reason = format!(
                 "'{}' is declared as '{}' here, and as '{}' elsewhere",
-                own_name(&declaration.array),
-                list(Some(&declaration.bounds)),
-                list(Some(&changed.bounds))
+                unqualified_name(&declaration.array),
+                subscripts_text(Some(&declaration.bounds)),
+                subscripts_text(Some(&changed.bounds))
             );
-            ComparedUse::of_declaration(declaration, "", reason)
+            ComparedUse::for_declaration(declaration, "", reason)
         };
-        self.now.all.iter().filter(is_old).map(outcome).collect()
+        self.new.declarations.iter().filter(is_old).map(outcome).collect()
     }
 }
 
@@ -189,10 +198,10 @@ fn add_declarations<'s>(
 ) {
     for unit in &program.units {
         for declaration in &unit.arrays {
-            side(declared.entry(name(&declaration.array)).or_default()).all.push(declaration);
+            side(declared.entry(name(&declaration.array)).or_default()).declarations.push(declaration);
         }
         for (array, bounds, location) in allocations(unit) {
-            side(declared.entry(name(array)).or_default()).allocated.entry(bounds).or_insert(location);
+            side(declared.entry(name(array)).or_default()).allocations.entry(bounds).or_insert(location);
         }
     }
 }
@@ -202,7 +211,7 @@ impl<'s> ProgramDeclarations<'s> {
     /// unless the declared shape is deferred.
     fn allocations_of(&self, declared: &[SymbolicSubscript]) -> impl Iterator<Item = &'s [SymbolicSubscript]> {
         let (rank, is_deferred) = (declared.len(), is_deferred(declared));
-        self.allocated.keys().copied().filter(move |bounds| is_deferred && bounds.len() == rank)
+        self.allocations.keys().copied().filter(move |bounds| is_deferred && bounds.len() == rank)
     }
 }
 
@@ -218,13 +227,15 @@ fn allocations(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &[SymbolicSub
 }
 
 /// Counts the array uses whose subscripts changed in the way that the candidate mapping `layout` predicts.
-fn votes(layout: &Layout, uses: &[(UseSite<'_>, UseSite<'_>)]) -> usize {
+fn count_votes(layout: &LayoutChange, uses: &[(UseSite<'_>, UseSite<'_>)]) -> usize {
     let no_loops = LoopChange::default();
     let follows_layout = |(before, new_site): &&(UseSite<'_>, UseSite<'_>)| {
-        let (old, new) = (before.used(), new_site.used());
+        let (old, new) = (before.array_use(), new_site.array_use());
         new.subscripts.is_some()
-            && Pair { old, new, layout, bounds: (&[], &[]), loops: &no_loops, in_subscripts: &[] }.verdict().class
-                == UseClass::Follows
+            && UsePair { old, new, layout, bounds: (&[], &[]), loop_change: &no_loops, arrays_in_subscripts: &[] }
+                .verdict()
+                .class
+                == UseClass::UpToDate
     };
     uses.iter().filter(follows_layout).count()
 }

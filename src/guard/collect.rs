@@ -7,7 +7,7 @@
 
 use std::sync::Arc;
 
-use camfort_semantics::flow::{canonical, names_in_text, selector_of};
+use camfort_semantics::flow::{canonical_symbol, names_in_text, selector_of};
 use camfort_semantics::names::{PartClass, Resolved, SymbolId, SymbolType};
 use camfort_source::Span;
 use camfort_syntax::declarative;
@@ -20,7 +20,7 @@ use thin_vec::ThinVec;
 
 use super::affine::{SymbolicSubscript, sum_of};
 use super::record::FileRecorder;
-use super::snapshot::{ArrayUse, LoopBounds, UseKind, exact};
+use super::snapshot::{ArrayUse, LoopBounds, UseKind, collect_exact};
 
 /// Collects the array uses of a statement, in source order.
 pub(super) struct UseCollector<'r, 't> {
@@ -29,12 +29,12 @@ pub(super) struct UseCollector<'r, 't> {
     pub uses: Vec<ArrayUse>,
     pub loops: Vec<LoopBounds>,
     /// The spans of subscript lists and loop bounds, which are ignored when statements are matched.
-    pub masked: Vec<Span>,
+    pub masked_spans: Vec<Span>,
     /// The kind of use to record for an array that is read at the current position: an index, an I/O item, or a plain
     /// read.
-    reading: UseKind,
+    read_kind: UseKind,
     /// The kind of use to record for an actual argument at the current position.
-    argument: UseKind,
+    argument_kind: UseKind,
 }
 
 impl<'t> StatementVisitor<'t> for UseCollector<'_, 't> {
@@ -43,15 +43,15 @@ impl<'t> StatementVisitor<'t> for UseCollector<'_, 't> {
     }
 
     fn action(&mut self, action: &'t Statement) {
-        self.statement(&action.kind);
+        self.collect_statement(&action.kind);
     }
 
     /// Records a use of every array that an unparsed statement names.
-    fn not_understood(&mut self) {
+    fn unparsed_statement(&mut self) {
         let tree = self.recorder.tree;
         let statement = &tree.statements[self.id];
         for name in names_in_text(tree, statement) {
-            self.mentioned(name, UseKind::NotUnderstood, statement.span);
+            self.record_whole_use(name, UseKind::Unparsed, statement.span);
         }
     }
 }
@@ -60,14 +60,14 @@ impl<'t> Visitor<'t> for UseCollector<'_, 't> {
     fn name(&mut self, name: Identifier, access: Access) {
         // A namelist group stands for the I/O of its arrays.
         if access == Access::Listed {
-            self.mentioned(name.name, UseKind::InputOutput, name.span);
+            self.record_whole_use(name.name, UseKind::InputOutput, name.span);
         }
     }
 
     fn reference(&mut self, reference: &'t Reference, access: Access) {
         let role = match access {
-            Access::Called => return self.call(reference),
-            Access::PointerAssigned => return self.used(reference, &UseKind::Write, Lists::AreBounds),
+            Access::Called => return self.collect_call(reference),
+            Access::PointerAssigned => return self.collect_reference(reference, &UseKind::Write, LastListKind::Bounds),
             // This use does not depend on the shape.
             Access::Deallocated | Access::Nullified => return walk_reference(self, reference, access),
             Access::Assigned | Access::DoVariable => UseKind::Write,
@@ -75,7 +75,7 @@ impl<'t> Visitor<'t> for UseCollector<'_, 't> {
             Access::Input | Access::Output | Access::Specifier | Access::OutputUnit => UseKind::InputOutput,
             Access::Initialized => UseKind::Data,
             Access::Equivalenced => UseKind::Equivalence,
-            Access::Argument => self.argument.clone(),
+            Access::Argument => self.argument_kind.clone(),
             Access::Read
             | Access::Selector
             | Access::Synchronized
@@ -83,18 +83,18 @@ impl<'t> Visitor<'t> for UseCollector<'_, 't> {
             | Access::Listed
             | Access::Bound
             | Access::Declared
-            | Access::Named => self.reading.clone(),
+            | Access::Named => self.read_kind.clone(),
         };
-        self.used(reference, &role, Lists::AreSubscripts);
+        self.collect_reference(reference, &role, LastListKind::Subscripts);
     }
 
     fn expression(&mut self, expression: &'t Expression, access: Access) {
         // The value of an expression is transferred; its operands are read.
         let is_operation = !matches!(expression.kind, ExpressionKind::Reference(_));
-        if is_operation && self.reading == UseKind::InputOutput {
-            self.reading = UseKind::Read;
+        if is_operation && self.read_kind == UseKind::InputOutput {
+            self.read_kind = UseKind::Read;
             walk_expression(self, expression, access);
-            self.reading = UseKind::InputOutput;
+            self.read_kind = UseKind::InputOutput;
         } else {
             walk_expression(self, expression, access);
         }
@@ -103,43 +103,51 @@ impl<'t> Visitor<'t> for UseCollector<'_, 't> {
 
 /// The meaning of the last parenthesised list in a reference.
 #[derive(Clone, Copy, PartialEq)]
-enum Lists {
-    AreSubscripts,
+enum LastListKind {
+    Subscripts,
     /// The list holds the new bounds in a pointer assignment. The pointer is used as a whole.
-    AreBounds,
+    Bounds,
 }
 
 impl<'r, 't> UseCollector<'r, 't> {
     pub(super) fn new(recorder: &'r FileRecorder<'t>, id: StatementId) -> Self {
         let (uses, loops, masked) = (Vec::new(), Vec::new(), Vec::new());
-        UseCollector { recorder, id, uses, loops, masked, reading: UseKind::Read, argument: UseKind::Read }
+        UseCollector {
+            recorder,
+            id,
+            uses,
+            loops,
+            masked_spans: masked,
+            read_kind: UseKind::Read,
+            argument_kind: UseKind::Read,
+        }
     }
 
-    pub(super) fn statement(&mut self, kind: &'t StatementKind) {
+    pub(super) fn collect_statement(&mut self, kind: &'t StatementKind) {
         use StatementKind as Kind;
         match kind {
             Kind::Assignment { target, value } => {
                 self.reference(target, Access::Assigned);
-                if let Some(shape) = reshaped(value, target, &self.recorder.tree.names) {
-                    self.reshape(target, shape);
+                if let Some(shape) = reshape_shape(value, target, &self.recorder.tree.names) {
+                    self.record_reshape(target, shape);
                 }
                 self.expression(value, Access::Read);
             }
             Kind::InputOutput(_) => {
-                self.reading = UseKind::InputOutput;
+                self.read_kind = UseKind::InputOutput;
                 walk_statement(self, kind);
-                self.reading = UseKind::Read;
+                self.read_kind = UseKind::Read;
             }
             Kind::Forall { header, action } => {
-                self.header(header);
+                self.collect_concurrent_header(header);
                 self.action(action);
             }
-            Kind::ForallConstruct(header) => self.header(header),
+            Kind::ForallConstruct(header) => self.collect_concurrent_header(header),
             Kind::Do { control, .. } => match control {
-                DoControl::Concurrent(header) => self.header(header),
+                DoControl::Concurrent(header) => self.collect_concurrent_header(header),
                 DoControl::Counted { variable, lower, upper, step } => {
                     if let [part] = variable.parts.as_slice() {
-                        self.bounds(part.name, lower, upper, step.as_deref());
+                        self.collect_loop_bounds(part.name, lower, upper, step.as_deref());
                     }
                 }
                 DoControl::While(condition) => self.expression(condition, Access::Read),
@@ -189,29 +197,29 @@ impl<'r, 't> UseCollector<'r, 't> {
     }
 
     /// Records a use of a whole array.
-    fn mentioned(&mut self, name: Name, role: UseKind, span: Span) {
+    fn record_whole_use(&mut self, name: Name, role: UseKind, span: Span) {
         let FileRecorder { tree, resolved, .. } = *self.recorder;
         let Some(symbol) = resolved.symbol_at(self.id, name) else { return };
         if resolved.symbol(symbol).shape.is_some() {
             self.uses.push(ArrayUse {
                 role,
-                array: self.recorder.texts.get(self.recorder.array(symbol)),
-                name: self.recorder.texts.get(tree.names.text(name)),
+                array: self.recorder.texts.intern(self.recorder.array_name(symbol)),
+                name: self.recorder.texts.intern(tree.names.text(name)),
                 subscripts: None,
-                place: self.recorder.place(span),
+                place: self.recorder.provenance(span),
                 places: ThinVec::new(),
             });
         }
     }
 
-    fn header(&mut self, header: &'t ConcurrentHeader) {
+    fn collect_concurrent_header(&mut self, header: &'t ConcurrentHeader) {
         for ConcurrentControl { variable, lower, upper, step } in &header.controls {
-            self.bounds(*variable, lower, upper, step.as_ref());
+            self.collect_loop_bounds(*variable, lower, upper, step.as_ref());
         }
         header.mask.iter().for_each(|mask| self.expression(mask, Access::Read));
     }
 
-    fn bounds(
+    fn collect_loop_bounds(
         &mut self,
         variable: Identifier,
         lower: &'t Expression,
@@ -221,29 +229,29 @@ impl<'r, 't> UseCollector<'r, 't> {
         let names = &self.recorder.tree.names;
         let affine = |expression: &Expression| Some(sum_of(expression, names));
         self.loops.push(LoopBounds {
-            variable: self.recorder.texts.get(names.text(variable.name)),
-            bounds: self.recorder.bounds.get(SymbolicSubscript::Section(
+            variable: self.recorder.texts.intern(names.text(variable.name)),
+            bounds: self.recorder.bounds.intern(SymbolicSubscript::Section(
                 affine(lower),
                 affine(upper),
                 step.and_then(affine),
             )),
         });
         for bound in [Some(lower), Some(upper), step].into_iter().flatten() {
-            self.masked.push(bound.span);
+            self.masked_spans.push(bound.span);
             self.expression(bound, Access::Read);
         }
     }
 
     /// Visits parenthesised lists that may be subscripts. An array that is read inside such a list is recorded as
     /// `UseKind::Index`.
-    fn indices(&mut self, lists: &'t [ArgumentList]) {
-        let before = std::mem::replace(&mut self.reading, UseKind::Index);
+    fn collect_indices(&mut self, lists: &'t [ArgumentList]) {
+        let before = std::mem::replace(&mut self.read_kind, UseKind::Index);
         lists.iter().for_each(|list| walk_list(self, list, Access::Read));
-        self.reading = before;
+        self.read_kind = before;
     }
 
     /// Records a use of each array in a reference, such as `a` and `b` in `a(i)%b(j)`. `role` applies to the last part.
-    fn used(&mut self, reference: &'t Reference, role: &UseKind, lists: Lists) {
+    fn collect_reference(&mut self, reference: &'t Reference, role: &UseKind, lists: LastListKind) {
         let FileRecorder { tree, resolved, .. } = *self.recorder;
         let classes = resolved.classify(tree, self.id, reference);
         let mut path = String::new();
@@ -254,7 +262,7 @@ impl<'r, 't> UseCollector<'r, 't> {
             let owner = type_;
             let symbol = (part_index == 0).then(|| resolved.symbol_at(self.id, part.name.name)).flatten();
             // An associate name for a whole variable is an alias of it.
-            let symbol = symbol.map(|symbol| canonical(resolved, symbol));
+            let symbol = symbol.map(|symbol| canonical_symbol(resolved, symbol));
             type_ = match owner.and_then(|owner| owner.derived()) {
                 Some(owner) if part_index > 0 => resolved.component(owner, name).and_then(|component| component.type_),
                 _ => symbol.and_then(|symbol| resolved.symbol(symbol).type_),
@@ -266,18 +274,20 @@ impl<'r, 't> UseCollector<'r, 't> {
             match class {
                 PartClass::Array { .. } => {
                     let array = match symbol {
-                        Some(symbol) => self.associated(symbol).unwrap_or_else(|| self.recorder.array(symbol)),
+                        Some(symbol) => {
+                            self.associated_component(symbol).unwrap_or_else(|| self.recorder.array_name(symbol))
+                        }
                         None => component_key(resolved, owner, name),
                     };
                     let role = if is_last { role } else { &UseKind::Read };
-                    let span = Span::new(reference.parts[0].name.span.start, end_of(part));
-                    let lists = if is_last { lists } else { Lists::AreSubscripts };
-                    self.array(role, array, (&path, span), part, lists);
+                    let span = Span::new(reference.parts[0].name.span.start, part_end(part));
+                    let lists = if is_last { lists } else { LastListKind::Subscripts };
+                    self.record_array_use(role, array, (&path, span), part, lists);
                 }
-                PartClass::Intrinsic if is_last => self.intrinsic(name, part),
+                PartClass::Intrinsic if is_last => self.collect_intrinsic(name, part),
                 PartClass::Function | PartClass::StatementFunction | PartClass::Unknown if is_last => {
                     let mark = if part_index == 0 { "" } else { "%" };
-                    self.arguments(&format!("{mark}{name}"), part);
+                    self.collect_arguments(&format!("{mark}{name}"), part);
                 }
                 PartClass::Intrinsic
                 | PartClass::Function
@@ -286,13 +296,13 @@ impl<'r, 't> UseCollector<'r, 't> {
                 | PartClass::Scalar
                 | PartClass::Constant
                 | PartClass::Substring
-                | PartClass::StructureConstructor => self.indices(&part.lists),
+                | PartClass::StructureConstructor => self.collect_indices(&part.lists),
             }
         }
     }
 
     /// Returns the component that an associate name denotes, if it is a whole component: `t => grid%t`.
-    fn associated(&self, symbol: SymbolId) -> Option<String> {
+    fn associated_component(&self, symbol: SymbolId) -> Option<String> {
         let FileRecorder { tree, resolved, .. } = *self.recorder;
         let (statement, selector) = selector_of(tree, resolved, symbol)?;
         let ExpressionKind::Reference(reference) = &selector.kind else { return None };
@@ -307,41 +317,48 @@ impl<'r, 't> UseCollector<'r, 't> {
         is_whole_array.then(|| component_key(resolved, Some(type_), tree.names.text(last.name.name)))
     }
 
-    fn array(&mut self, role: &UseKind, array: String, (path, span): (&str, Span), part: &'t Part, lists: Lists) {
+    fn record_array_use(
+        &mut self,
+        role: &UseKind,
+        array: String,
+        (path, span): (&str, Span),
+        part: &'t Part,
+        lists: LastListKind,
+    ) {
         let names = &self.recorder.tree.names;
-        let first = part.lists.first().filter(|_| lists == Lists::AreSubscripts);
+        let first = part.lists.first().filter(|_| lists == LastListKind::Subscripts);
         let items = first.map(|list| list.items.as_slice()).unwrap_or_default();
-        self.masked.extend(first.map(|list| list.span));
+        self.masked_spans.extend(first.map(|list| list.span));
         self.uses.push(ArrayUse {
             role: role.clone(),
-            array: self.recorder.texts.get(array),
-            name: self.recorder.texts.get(path),
+            array: self.recorder.texts.intern(array),
+            name: self.recorder.texts.intern(path),
             subscripts: first.map(|list| {
                 let subscripts: Vec<SymbolicSubscript> = list
                     .items
                     .iter()
                     .map(|item| SymbolicSubscript::from_argument(item, &|index| sum_of(index, names)))
                     .collect();
-                self.recorder.subscripts.get(subscripts)
+                self.recorder.subscripts.intern(subscripts)
             }),
-            place: self.recorder.place(span),
-            places: exact(items.iter().map(|item| self.recorder.place(item.span))),
+            place: self.recorder.provenance(span),
+            places: collect_exact(items.iter().map(|item| self.recorder.provenance(item.span))),
         });
-        if lists == Lists::AreSubscripts {
-            self.indices(&part.lists);
+        if lists == LastListKind::Subscripts {
+            self.collect_indices(&part.lists);
         }
     }
 
-    fn reshape(&mut self, target: &'t Reference, shape: Vec<SymbolicSubscript>) {
+    fn record_reshape(&mut self, target: &'t Reference, shape: Vec<SymbolicSubscript>) {
         let before = self.uses.len();
-        self.used(target, &UseKind::Reshape, Lists::AreSubscripts);
+        self.collect_reference(target, &UseKind::Reshape, LastListKind::Subscripts);
         self.uses.truncate(before + 1);
         if let Some(array_use) = self.uses.get_mut(before) {
-            array_use.subscripts = Some(self.recorder.subscripts.get(shape));
+            array_use.subscripts = Some(self.recorder.subscripts.intern(shape));
         }
     }
 
-    fn call(&mut self, procedure: &'t Reference) {
+    fn collect_call(&mut self, procedure: &'t Reference) {
         let Some((last, before)) = procedure.parts.split_last() else { return };
         for part in before {
             part.lists.iter().for_each(|list| walk_list(self, list, Access::Read));
@@ -349,57 +366,57 @@ impl<'r, 't> UseCollector<'r, 't> {
         // The target of a type-bound call depends on the type.
         let mark = if before.is_empty() { "" } else { "%" };
         let name = format!("{mark}{}", self.recorder.text(last.name.name));
-        self.arguments(&name, last);
+        self.collect_arguments(&name, last);
     }
 
-    fn arguments(&mut self, procedure: &str, part: &'t Part) {
-        let outer_read_kind = std::mem::replace(&mut self.reading, UseKind::Read);
-        let procedure = self.recorder.texts.get(procedure);
+    fn collect_arguments(&mut self, procedure: &str, part: &'t Part) {
+        let outer_read_kind = std::mem::replace(&mut self.read_kind, UseKind::Read);
+        let procedure = self.recorder.texts.intern(procedure);
         for (index, item) in part.lists.iter().flat_map(|list| &list.items).enumerate() {
             let position = match item.keyword {
-                Some(keyword) => self.recorder.texts.get(self.recorder.text(keyword.name)),
-                None => self.recorder.texts.get((index + 1).to_string()),
+                Some(keyword) => self.recorder.texts.intern(self.recorder.text(keyword.name)),
+                None => self.recorder.texts.intern((index + 1).to_string()),
             };
-            let outer = std::mem::replace(&mut self.argument, UseKind::Argument(Arc::clone(&procedure), position));
+            let outer = std::mem::replace(&mut self.argument_kind, UseKind::Argument(Arc::clone(&procedure), position));
             walk_argument(self, item, Access::Argument);
-            self.argument = outer;
+            self.argument_kind = outer;
         }
-        self.reading = outer_read_kind;
+        self.read_kind = outer_read_kind;
     }
 
     /// Visits a reference to an intrinsic function. If the call names one dimension of an array, as `size(a, 2)` does,
     /// the recorded use includes that dimension.
-    fn intrinsic(&mut self, name: &str, part: &'t Part) {
+    fn collect_intrinsic(&mut self, name: &str, part: &'t Part) {
         let names = &self.recorder.tree.names;
         let Some(list) = part.lists.first() else { return };
         let function = intrinsics::function(name);
-        let dimension = function.and_then(|function| asked_dimension(function, list, names));
-        let takes_whole_arrays = function.is_some_and(takes_wholes);
+        let dimension = function.and_then(|function| queried_dimension(function, list, names));
+        let takes_whole_arrays = function.is_some_and(takes_whole_arrays);
         let texts = &self.recorder.texts;
         for (index, item) in list.items.iter().enumerate() {
             let ArgumentValue::Expression(value) = &item.value else { continue };
             let role = match dimension {
                 // The dimension number may need to change, so it is compared and not used for matching.
                 Some((_, Some(number))) if std::ptr::eq(number, value) => {
-                    self.masked.push(value.span);
+                    self.masked_spans.push(value.span);
                     continue;
                 }
-                Some((number, _)) if index == 0 => UseKind::Inquiry(texts.get(name), number),
-                _ if takes_whole_arrays => UseKind::Argument(texts.get(name), texts.get((index + 1).to_string())),
+                Some((number, _)) if index == 0 => UseKind::Inquiry(texts.intern(name), number),
+                _ if takes_whole_arrays => UseKind::Argument(texts.intern(name), texts.intern((index + 1).to_string())),
                 _ => {
                     self.expression(value, Access::Read);
                     continue;
                 }
             };
-            let outer = std::mem::replace(&mut self.argument, role);
+            let outer = std::mem::replace(&mut self.argument_kind, role);
             self.expression(value, Access::Argument);
-            self.argument = outer;
+            self.argument_kind = outer;
         }
     }
 }
 
 /// Returns whether a function takes whole arrays, as opposed to being elemental or a type inquiry.
-fn takes_wholes(function: &Intrinsic) -> bool {
+fn takes_whole_arrays(function: &Intrinsic) -> bool {
     match function.shape {
         ResultShape::Elemental | ResultShape::Sequence | ResultShape::Unknown => false,
         ResultShape::Scalar => function.class == IntrinsicClass::Inquiry,
@@ -419,7 +436,7 @@ fn takes_wholes(function: &Intrinsic) -> bool {
 }
 
 /// Returns the dimension that an intrinsic function refers to, and the argument that specifies it.
-fn asked_dimension<'l>(
+fn queried_dimension<'l>(
     function: &Intrinsic,
     list: &'l ArgumentList,
     names: &NameTable,
@@ -434,7 +451,7 @@ fn asked_dimension<'l>(
 
 /// Returns the shape in `target = reshape(source, [shape])`, if the shape is an array constructor and the target is a
 /// whole array.
-fn reshaped(value: &Expression, target: &Reference, names: &NameTable) -> Option<Vec<SymbolicSubscript>> {
+fn reshape_shape(value: &Expression, target: &Reference, names: &NameTable) -> Option<Vec<SymbolicSubscript>> {
     let ExpressionKind::Reference(Reference { parts }) = &value.kind else { return None };
     let [part] = parts.as_slice() else { return None };
     let is_whole_array = target.parts.last().is_some_and(|part| part.lists.is_empty());
@@ -464,12 +481,12 @@ fn component_key(resolved: &Resolved, owner: Option<SymbolType>, name: &str) -> 
 }
 
 /// Returns the span of a reference with its subscripts.
-pub(super) fn span_of(reference: &Reference) -> Span {
+pub(super) fn reference_span(reference: &Reference) -> Span {
     let start = reference.parts.first().map_or(0, |part| part.name.span.start);
-    Span::new(start, reference.parts.last().map_or(start, end_of))
+    Span::new(start, reference.parts.last().map_or(start, part_end))
 }
 
 /// Returns the offset after one part of a reference.
-pub(super) fn end_of(part: &Part) -> u32 {
+pub(super) fn part_end(part: &Part) -> u32 {
     part.lists.last().map_or(part.name.span.end, |list| list.span.end)
 }

@@ -6,7 +6,7 @@
 use std::path::PathBuf;
 
 use camfort_diagnostics::Location;
-use camfort_math::region::{DecodedIndex, Direction, Interval, Unf};
+use camfort_math::region::{DecodedIndex, Direction, Interval, UnionNormalForm};
 use camfort_solve::Solver;
 use camfort_source::Span;
 use camfort_syntax::{StatementId, UnitId, UnitKind};
@@ -14,9 +14,9 @@ use rustc_hash::FxHashSet;
 
 use camfort_stencil::attach::{CommentLines, DeclaredRegion, RegionScopes, RegionSource, whole_span};
 use camfort_stencil::check::{self, CheckInput};
-use camfort_stencil::computations::{ArrayAccess, Computation, Offsets, on_paper};
+use camfort_stencil::computations::{ArrayAccess, Computation, Offsets, to_paper_model};
 use camfort_stencil::infer::{Reason, is_included_or_expanded};
-use camfort_stencil::spec::{self, HIGHEST_RANK, Region, RegionDeclaration, Specification, SpecificationText};
+use camfort_stencil::spec::{self, MAX_RANK, Region, RegionDeclaration, Specification, SpecificationText};
 
 /// The specification comments of a file and of its included files.
 #[derive(Clone, Debug)]
@@ -34,11 +34,11 @@ pub struct SpecificationComment {
     /// The parsed specification.
     pub specification: Specification,
     /// The location of the comment.
-    pub place: CommentPlace,
+    pub location: CommentLocation,
     /// The region variables that the specification mentions.
-    pub names: FxHashSet<RegionVariableId>,
+    pub mentioned_variables: FxHashSet<RegionVariableId>,
     /// The specified region, evaluated for an array of the maximum rank, or `None` if it is invalid.
-    pub meaning: Option<Unf<Interval>>,
+    pub region: Option<UnionNormalForm<Interval>>,
     /// One entry for each array that the specification names, with the array's reads and whether they match.
     pub claims: Vec<CommentClaim>,
 }
@@ -51,14 +51,14 @@ pub struct RecordedRegion {
     /// The parsed declaration.
     pub declaration: RegionDeclaration,
     /// The location of the comment.
-    pub place: CommentPlace,
+    pub location: CommentLocation,
     /// The other region variables that the declaration mentions.
-    pub names: FxHashSet<RegionVariableId>,
+    pub mentioned_variables: FxHashSet<RegionVariableId>,
 }
 
 /// The location of a comment, and whether it can be edited.
 #[derive(Clone, Debug)]
-pub struct CommentPlace {
+pub struct CommentLocation {
     /// The location of the comment's text.
     pub location: Location,
     /// The lines of the comment, if it does not share them with other text.
@@ -84,7 +84,7 @@ pub struct RegionVariableId {
 #[derive(Clone, Debug)]
 pub struct CommentClaim {
     /// The reads of the array, or `None` if it is not read or its reads cannot be specified.
-    pub read: Option<ReadArray>,
+    pub read: Option<ArrayReads>,
     /// Whether the reads of the array match the specification.
     pub holds: bool,
 }
@@ -94,7 +94,7 @@ pub struct CommentClaim {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum FollowedDimension {
     /// The reads use the loop variable of the default dimension, or no loop variable.
-    Usual,
+    Default,
     /// The reads use the loop variable of this dimension of the assigned array, counted from 1.
     Along(usize),
     /// Different reads use the loop variables of different dimensions.
@@ -103,17 +103,17 @@ pub enum FollowedDimension {
 
 /// The reads of one array in a stencil computation.
 #[derive(Clone, Debug)]
-pub struct ReadArray {
+pub struct ArrayReads {
     /// The array's name as written in the source, in lower case.
     pub name: String,
     /// The location of the stencil computation's statement.
-    pub root: Location,
+    pub root_location: Location,
     /// For each read, the locations of its statement and of the reference.
     pub reads: Vec<(Location, Location)>,
     /// The offsets of each read, ignoring their directions.
     pub offsets: Vec<Offsets>,
     /// For each dimension of the array, the dimension of the assignment's left side whose loop variable the reads use.
-    pub followed: Vec<FollowedDimension>,
+    pub followed_dimensions: Vec<FollowedDimension>,
     /// Whether no element is read twice.
     pub read_once: bool,
 }
@@ -123,73 +123,86 @@ impl FileComments {
     pub fn new(input: CheckInput<'_>, solver: &mut dyn Solver) -> Self {
         let scopes = input.scopes;
         let attached = input.specifications.attached.iter().enumerate();
-        let comment_place = |text: &SpecificationText, is_editable: bool| CommentPlace {
+        let comment_place = |text: &SpecificationText, is_editable: bool| CommentLocation {
             location: Location::from_span(&scopes.tree.source.texts, whole_span(text)),
             lines: CommentLines::from_text(scopes.tree, text),
-            is_editable: is_editable && scopes.tree.source.texts.in_root(whole_span(text)),
+            is_editable: is_editable && scopes.tree.source.texts.is_in_root(whole_span(text)),
         };
         let comments = attached.map(|(number, attached)| SpecificationComment {
             specification: attached.specification.clone(),
-            place: comment_place(&attached.text, !is_included_or_expanded(scopes.tree, attached.statement)),
-            names: names(scopes, &attached.specification.region, attached.unit, attached.order),
-            meaning: scopes
-                .denote(&attached.specification.region, HIGHEST_RANK, &[], attached.unit, attached.order)
+            location: comment_place(&attached.text, !is_included_or_expanded(scopes.tree, attached.statement)),
+            mentioned_variables: mentioned_variables(
+                scopes,
+                &attached.specification.region,
+                attached.unit,
+                attached.order,
+            ),
+            region: scopes
+                .denote(&attached.specification.region, MAX_RANK, &[], attached.unit, attached.order)
                 .ok()
-                .map(|meaning| spec::on_paper(&meaning.union)),
-            claims: check::claims(input, number, attached, solver).iter().map(|claim| of_claim(input, claim)).collect(),
+                .map(|meaning| spec::to_paper_model(&meaning.union)),
+            claims: check::check_specification_claims(input, number, attached, solver)
+                .iter()
+                .map(|claim| comment_claim(input, claim))
+                .collect(),
         });
         let comments = comments.collect();
         let regions = scopes.regions.all().iter().map(|(declared, _)| RecordedRegion {
-            id: id(scopes, declared),
+            id: region_variable_id(scopes, declared),
             declaration: declared.declaration.clone(),
-            place: comment_place(&declared.text, true),
-            names: names(scopes, &declared.declaration.region, declared.unit, declared.order),
+            location: comment_place(&declared.text, true),
+            mentioned_variables: mentioned_variables(
+                scopes,
+                &declared.declaration.region,
+                declared.unit,
+                declared.order,
+            ),
         });
         FileComments { path: scopes.tree.source.texts.root().path.clone(), comments, regions: regions.collect() }
     }
 }
 
-fn of_claim(input: CheckInput<'_>, claim: &check::CheckedClaim<'_>) -> CommentClaim {
+fn comment_claim(input: CheckInput<'_>, claim: &check::CheckedClaim<'_>) -> CommentClaim {
     let read = claim.read.and_then(|(computation, description)| match description {
         Ok(access) => {
-            let reads = access.reads.iter().map(|read| (read.statement, read.span, on_paper(&read.offsets)));
-            let read = read_array(input, computation, &access.spelling, reads);
-            Some(ReadArray { read_once: access.read_once, followed: followed(access), ..read })
+            let reads = access.reads.iter().map(|read| (read.statement, read.span, to_paper_model(&read.offsets)));
+            let read = array_reads(input, computation, &access.spelling, reads);
+            Some(ArrayReads { read_once: access.read_once, followed_dimensions: followed_dimensions(access), ..read })
         }
         // There are no offsets to specify.
         Err(undescribed) if undescribed.reason == Reason::AbsoluteOnly => {
             let reads = undescribed.classified.iter();
             let reads = reads.map(|read| (read.statement, read.span, vec![None; read.coordinates.len()]));
-            Some(read_array(input, computation, &undescribed.spelling, reads))
+            Some(array_reads(input, computation, &undescribed.spelling, reads))
         }
         Err(_) => None,
     });
     CommentClaim { read, holds: claim.holds }
 }
 
-fn read_array(
+fn array_reads(
     input: CheckInput<'_>,
     computation: &Computation,
     spelling: &str,
     reads: impl Iterator<Item = (StatementId, Span, Offsets)>,
-) -> ReadArray {
+) -> ArrayReads {
     let texts = &input.scopes.tree.source.texts;
     let locate_read =
-        |(statement, span, offsets)| ((input.place_of(statement), Location::from_span(texts, span)), offsets);
+        |(statement, span, offsets)| ((input.statement_location(statement), Location::from_span(texts, span)), offsets);
     let (reads, offsets) = reads.map(locate_read).unzip();
-    let root = input.place_of(computation.statement);
+    let root = input.statement_location(computation.statement);
     let followed_dimensions = Vec::new();
-    ReadArray {
+    ArrayReads {
         name: spelling.to_ascii_lowercase(),
-        root,
+        root_location: root,
         reads,
         offsets,
-        followed: followed_dimensions,
+        followed_dimensions,
         read_once: true,
     }
 }
 
-fn followed(access: &ArrayAccess) -> Vec<FollowedDimension> {
+fn followed_dimensions(access: &ArrayAccess) -> Vec<FollowedDimension> {
     let in_dimension = |dimension: usize| {
         let mut first_dimension: Option<FollowedDimension> = None;
         for read in &access.reads {
@@ -197,34 +210,34 @@ fn followed(access: &ArrayAccess) -> Vec<FollowedDimension> {
                 Some(DecodedIndex::Offset(Direction::Along(target_dimension), _)) => {
                     FollowedDimension::Along(target_dimension)
                 }
-                Some(DecodedIndex::Offset(Direction::Usual | Direction::Free, _)) => FollowedDimension::Usual,
-                Some(DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::SomeFixed) | None => continue,
+                Some(DecodedIndex::Offset(Direction::Usual | Direction::Free, _)) => FollowedDimension::Default,
+                Some(DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::UnknownFixed) | None => continue,
             };
             if *first_dimension.get_or_insert(read_dimension) != read_dimension {
                 return FollowedDimension::Several;
             }
         }
-        first_dimension.unwrap_or(FollowedDimension::Usual)
+        first_dimension.unwrap_or(FollowedDimension::Default)
     };
-    (0..access.usual.len()).map(in_dimension).collect()
+    (0..access.default_dimensions.len()).map(in_dimension).collect()
 }
 
 /// Resolves the region variables in a region expression. `unit` contains the expression, and `order` is the number of
 /// specification comments before the expression.
-fn names(
+fn mentioned_variables(
     scopes: &RegionScopes<'_>,
     region: &Region,
     unit: Option<UnitId>,
     order: usize,
 ) -> FxHashSet<RegionVariableId> {
     let variable_id = |(name, source): (String, RegionSource<'_>)| match source {
-        RegionSource::Here(declared) => id(scopes, declared),
+        RegionSource::ThisFile(declared) => region_variable_id(scopes, declared),
         RegionSource::Module(module) => RegionVariableId { unit: module.to_owned(), file: None, name },
     };
     scopes.sources(region, unit, order).into_iter().map(variable_id).collect()
 }
 
-fn id(scopes: &RegionScopes<'_>, declared: &DeclaredRegion) -> RegionVariableId {
+fn region_variable_id(scopes: &RegionScopes<'_>, declared: &DeclaredRegion) -> RegionVariableId {
     let tree = scopes.tree;
     let is_module = declared.unit.is_some_and(|unit| tree.units[unit].kind == UnitKind::Module);
     RegionVariableId {

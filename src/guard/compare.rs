@@ -4,7 +4,7 @@ use std::cell::LazyCell;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::aligned::{Aligned, StatementPairs};
+use super::aligned::{AlignedVersions, StatementPairs};
 use super::calls::ProceduresByName;
 use super::changes::ChangedArrays;
 use super::disambiguate;
@@ -20,13 +20,13 @@ pub struct ProgramComparison {
     /// The arrays whose dimensions or declaration changed, or that have a use to report, sorted by name.
     pub arrays: Vec<ArrayReport>,
     /// The number of program units that were matched between the two versions.
-    pub units: usize,
+    pub matched_units: usize,
     /// The units that were removed.
-    pub gone: Vec<String>,
+    pub removed_units: Vec<String>,
     /// The units that were added.
-    pub added: Vec<String>,
+    pub added_units: Vec<String>,
     /// The number of unparsed statements in the new program.
-    pub not_understood: usize,
+    pub unparsed_statements: usize,
     /// The reads and ranges that differ.
     pub footprints: FootprintComparison,
 }
@@ -34,11 +34,11 @@ pub struct ProgramComparison {
 /// Compares two versions of a program. If several files define the same name, the entities are first given unique names
 /// in both versions.
 pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
-    disambiguate::units(old, new);
-    let units = matching::units(old, new);
-    disambiguate::common_blocks(old, new, &units);
+    disambiguate::disambiguate_units(old, new);
+    let units = matching::match_units(old, new);
+    disambiguate::disambiguate_common_blocks(old, new, &units);
     let (old, new) = (&*old, &*new);
-    let mut aligned = Aligned::new(old, new, units);
+    let mut aligned = AlignedVersions::new(old, new, units);
     let mut changes = ChangedArrays::new(&aligned);
     let layouts = changes.changed_layouts();
     if !layouts.is_empty() {
@@ -46,34 +46,42 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
         changes = ChangedArrays::new(&aligned);
     }
     let calls = ProceduresByName::new(&aligned, &changes);
-    let mut arrays: FxHashMap<String, ArrayReport> = changes.reported();
+    let mut arrays: FxHashMap<String, ArrayReport> = changes.reports();
     let mut suspicions = Vec::new();
     for (unit, pairs) in new.units.iter().zip(&aligned.statements) {
         for (declared, reason) in calls.stale_interfaces(unit) {
-            let array = arrays.entry(declared.array.clone()).or_insert_with(|| ArrayReport::unknown(&declared.array));
-            array.uses.push(ComparedUse::of_declaration(declared, &unit.name, reason));
+            let array =
+                arrays.entry(declared.array.clone()).or_insert_with(|| ArrayReport::undeclared(&declared.array));
+            array.uses.push(ComparedUse::for_declaration(declared, &unit.name, reason));
         }
         let loops = LazyCell::new(|| UnitLoops::new(unit));
         let old_loops = LazyCell::new(|| UnitLoops::new(pairs.as_ref().map_or(unit, |(old_unit, _)| old_unit)));
         for (position, statement) in unit.statements.iter().enumerate() {
-            let before = pairs.as_ref().and_then(|(old_unit, pairs)| Some((*old_unit, pairs.old(position)?)));
-            let is_concerned =
-                |array_use: &ArrayUse| changes.is_changed(&array_use.array) || calls.is_for_changed(unit, array_use);
+            let before = pairs.as_ref().and_then(|(old_unit, pairs)| Some((*old_unit, pairs.old_index(position)?)));
+            let is_concerned = |array_use: &ArrayUse| {
+                changes.is_changed(&array_use.array) || calls.is_passed_to_changed_dummy(unit, array_use)
+            };
             let is_affected = statement.uses.iter().any(is_concerned);
             if is_affected {
                 let loops = (&*old_loops, &*loops);
-                let compared =
-                    ComparedStatement { changes: &changes, calls: &calls, unit, at: position, before, loops };
-                suspicions.extend(compared.into_arrays(&mut arrays));
+                let compared = ComparedStatement {
+                    changes: &changes,
+                    calls: &calls,
+                    unit,
+                    index: position,
+                    old_version: before,
+                    loops,
+                };
+                suspicions.extend(compared.classify_uses(&mut arrays));
             }
         }
     }
     suspicions.into_iter().for_each(|suspicion| suspicion.report(&mut arrays));
-    count_gone(&aligned, &changes, &mut arrays);
+    count_removed_uses(&aligned, &changes, &mut arrays);
     let mut arrays: Vec<ArrayReport> = arrays.into_values().filter(ArrayReport::is_reported).collect();
     arrays.sort_unstable_by(|left, right| left.array.cmp(&right.array));
     for array in &mut arrays {
-        let key = |array_use: &ComparedUse| (array_use.class, array_use.place.location());
+        let key = |array_use: &ComparedUse| (array_use.class, array_use.location.location());
         array.uses.sort_by_cached_key(key);
     }
     let paired_old: FxHashSet<usize> = aligned.units.iter().map(|&(old, _)| old).collect();
@@ -88,15 +96,19 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
     };
     ProgramComparison {
         arrays,
-        units: aligned.units.len(),
-        gone: names(&old.units, &paired_old),
-        added: names(&new.units, &paired_new),
-        not_understood: new.units.iter().map(|unit| unit.not_understood).sum(),
+        matched_units: aligned.units.len(),
+        removed_units: names(&old.units, &paired_old),
+        added_units: names(&new.units, &paired_new),
+        unparsed_statements: new.units.iter().map(|unit| unit.not_understood).sum(),
         footprints: footprint::compare(&aligned, &changes, &calls),
     }
 }
 
-fn count_gone(aligned: &Aligned<'_>, changes: &ChangedArrays<'_>, arrays: &mut FxHashMap<String, ArrayReport>) {
+fn count_removed_uses(
+    aligned: &AlignedVersions<'_>,
+    changes: &ChangedArrays<'_>,
+    arrays: &mut FxHashMap<String, ArrayReport>,
+) {
     let new_of: FxHashMap<usize, usize> = aligned.units.iter().copied().collect();
     for (old, unit) in aligned.old.units.iter().enumerate() {
         let pairs = new_of.get(&old).and_then(|&new| aligned.statements[new].as_ref());
@@ -109,9 +121,9 @@ fn count_gone(aligned: &Aligned<'_>, changes: &ChangedArrays<'_>, arrays: &mut F
             unit.statements.iter().enumerate().filter(|(index, _)| !matched_statements.contains(index))
         {
             for array_use in &statement.uses {
-                let new_name = aligned.names.current(&array_use.array);
+                let new_name = aligned.renamings.current_name(&array_use.array);
                 if let Some(array) = arrays.get_mut(&new_name).filter(|_| changes.is_changed(&new_name)) {
-                    array.gone += 1;
+                    array.removed_uses += 1;
                 }
             }
         }

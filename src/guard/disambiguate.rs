@@ -12,7 +12,7 @@ use std::sync::Arc;
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, list, top_name};
+use super::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, outermost_name, subscripts_text};
 
 /// Returns the name of a program unit without the names of its hosts and without the ` (file)` suffix that makes it
 /// unique.
@@ -22,7 +22,7 @@ pub(super) fn plain_name(unit: &str) -> &str {
 }
 
 /// Returns the file whose path shares the most directories with `to`. In a tie, the first file wins.
-pub(super) fn nearest<'f, F: AsRef<str>>(files: impl IntoIterator<Item = &'f F>, to: &str) -> Option<&'f F> {
+pub(super) fn nearest_file<'f, F: AsRef<str>>(files: impl IntoIterator<Item = &'f F>, to: &str) -> Option<&'f F> {
     let common = |file: &str| {
         let (file_components, target_components) = (Path::new(file).components(), Path::new(to).components());
         file_components.zip(target_components).take_while(|(left, right)| left == right).count()
@@ -38,8 +38,8 @@ pub(super) fn nearest<'f, F: AsRef<str>>(files: impl IntoIterator<Item = &'f F>,
 }
 
 /// Disambiguates the names of units that occur in several files, consistently in both programs.
-pub(super) fn units(old: &mut Snapshot, new: &mut Snapshot) {
-    let owners = [&*old, &*new].map(owners);
+pub(super) fn disambiguate_units(old: &mut Snapshot, new: &mut Snapshot) {
+    let owners = [&*old, &*new].map(files_by_unit);
     let in_several: FxHashSet<String> = owners
         .iter()
         .flat_map(|owners| owners.iter().filter(|(_, files)| files.len() > 1).map(|(name, _)| name.clone()))
@@ -48,12 +48,12 @@ pub(super) fn units(old: &mut Snapshot, new: &mut Snapshot) {
         return;
     }
     let new_name = |side: ProgramVersion, unit: &UnitSnapshot, name: &str| -> Option<String> {
-        let top = top_name(name);
+        let top = outermost_name(name);
         if !in_several.contains(top) {
             return None;
         }
         let files = owners[side as usize].get(top)?;
-        let owner = if files.contains(&unit.file) { &unit.file } else { nearest(files, &unit.file)? };
+        let owner = if files.contains(&unit.file) { &unit.file } else { nearest_file(files, &unit.file)? };
         Some(format!("{top} ({owner}){}", &name[top.len()..]))
     };
     rename_arrays(old, new, &new_name);
@@ -67,7 +67,7 @@ pub(super) fn units(old: &mut Snapshot, new: &mut Snapshot) {
 }
 
 /// Maps the name of each top-level unit to the files that define such a unit.
-fn owners(snapshot: &Snapshot) -> FxHashMap<String, BTreeSet<String>> {
+fn files_by_unit(snapshot: &Snapshot) -> FxHashMap<String, BTreeSet<String>> {
     let mut owners: FxHashMap<String, BTreeSet<String>> = FxHashMap::default();
     for unit in snapshot.units.iter().filter(|unit| unit.kind != UnitKind::InterfaceBody && !unit.name.contains("::")) {
         owners.entry(unit.name.clone()).or_default().insert(unit.file.clone());
@@ -84,13 +84,13 @@ enum ProgramVersion {
 
 /// A callback that returns the replacement name for an array in a unit of one program version, or `None` to keep the
 /// name.
-type NewName<'n> = &'n dyn Fn(ProgramVersion, &UnitSnapshot, &str) -> Option<String>;
+type ArrayRenamer<'n> = &'n dyn Fn(ProgramVersion, &UnitSnapshot, &str) -> Option<String>;
 
 /// Renames arrays throughout both snapshots. Statement lists that the snapshots share in memory stay shared if the same
 /// renamings apply to both.
-fn rename_arrays(old: &mut Snapshot, new: &mut Snapshot, new_name: NewName<'_>) {
+fn rename_arrays(old: &mut Snapshot, new: &mut Snapshot, new_name: ArrayRenamer<'_>) {
     let names = |side: ProgramVersion, snapshot: &Snapshot| -> Vec<ArrayRenamings> {
-        snapshot.units.iter().map(|unit| names_in(unit, side, new_name)).collect()
+        snapshot.units.iter().map(|unit| array_renamings(unit, side, new_name)).collect()
     };
     let (old_names, new_names) = (names(ProgramVersion::Old, old), names(ProgramVersion::New, new));
     let by_statements: FxHashMap<*const Vec<StatementSnapshot>, usize> =
@@ -120,7 +120,7 @@ fn rename_arrays(old: &mut Snapshot, new: &mut Snapshot, new_name: NewName<'_>) 
 type ArrayRenamings = FxHashMap<Arc<str>, Arc<str>>;
 
 /// Returns the replacement names of the arrays that a unit uses.
-fn names_in(unit: &UnitSnapshot, side: ProgramVersion, new_name: NewName<'_>) -> ArrayRenamings {
+fn array_renamings(unit: &UnitSnapshot, side: ProgramVersion, new_name: ArrayRenamer<'_>) -> ArrayRenamings {
     let mut seen_arrays: FxHashSet<&str> = FxHashSet::default();
     let mut names = ArrayRenamings::default();
     for array_use in unit.statements.iter().flat_map(|statement| &statement.uses) {
@@ -158,10 +158,13 @@ fn rename_arrays_in(
 
 /// Gives distinct names to COMMON blocks that share a name but were declared differently in the old version. `pairs`
 /// lists the matched units.
-pub(super) fn common_blocks(old: &mut Snapshot, new: &mut Snapshot, pairs: &[(usize, usize)]) {
+pub(super) fn disambiguate_common_blocks(old: &mut Snapshot, new: &mut Snapshot, pairs: &[(usize, usize)]) {
     let old_of: FxHashMap<usize, usize> = pairs.iter().map(|&(old, new)| (new, old)).collect();
     let bounds = |unit: &UnitSnapshot, array: &str| {
-        unit.arrays.iter().find(|declared| declared.array == array).map(|declared| list(Some(&declared.bounds)))
+        unit.arrays
+            .iter()
+            .find(|declared| declared.array == array)
+            .map(|declared| subscripts_text(Some(&declared.bounds)))
     };
     // Find the old declaration of each array, by its new declaration and for each unit.
     let mut groups: FxHashMap<String, FxHashSet<String>> = FxHashMap::default();
@@ -170,7 +173,7 @@ pub(super) fn common_blocks(old: &mut Snapshot, new: &mut Snapshot, pairs: &[(us
     let mut old_bounds_by_member: FxHashMap<(String, String), String> = FxHashMap::default();
     for unit in &old.units {
         for declared in unit.arrays.iter().filter(|declared| declared.array.starts_with('/')) {
-            let old_bounds = list(Some(&declared.bounds));
+            let old_bounds = subscripts_text(Some(&declared.bounds));
             groups.entry(declared.array.clone()).or_default().insert(old_bounds.clone());
             old_bounds_by_member.insert((unit.name.clone(), declared.array.clone()), old_bounds);
         }
@@ -178,7 +181,7 @@ pub(super) fn common_blocks(old: &mut Snapshot, new: &mut Snapshot, pairs: &[(us
     for matched in [true, false] {
         for (new_index, unit) in new.units.iter().enumerate() {
             for declared in unit.arrays.iter().filter(|declared| declared.array.starts_with('/')) {
-                let new_bounds = list(Some(&declared.bounds));
+                let new_bounds = subscripts_text(Some(&declared.bounds));
                 let old_bounds =
                     old_of.get(&new_index).and_then(|&old_index| bounds(&old.units[old_index], &declared.array));
                 if old_bounds.is_some() != matched {

@@ -7,7 +7,7 @@ use serde::Serialize;
 use super::compare::ProgramComparison;
 use super::report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
 use super::rules;
-use super::snapshot::{ArrayDeclaration, list};
+use super::snapshot::{ArrayDeclaration, subscripts_text};
 use super::spelling::Speller;
 use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::{Allowances, Finding, Location, Mark, Note, Rule, sort_findings};
@@ -67,18 +67,18 @@ impl<'a> ArrayRecord<'a> {
 
     fn new(report: &'a ArrayReport, speller: Speller<'_>, location: &Location) -> Self {
         let declaration = |declared: &'a ArrayDeclaration| DeclarationRecord {
-            name: speller.identity(&declared.array, location),
-            bounds: speller.sentence(&list(Some(&declared.bounds)), location),
+            name: speller.respell_name(&declared.array, location),
+            bounds: speller.respell_sentence(&subscripts_text(Some(&declared.bounds)), location),
             kind: &declared.kind,
-            type_: speller.sentence(&declared.type_, location),
+            type_: speller.respell_sentence(&declared.type_, location),
         };
         ArrayRecord {
             name: &report.array,
-            before: report.before.as_ref().map(declaration),
-            now: report.now.as_ref().map(declaration),
+            before: report.old_declaration.as_ref().map(declaration),
+            now: report.new_declaration.as_ref().map(declaration),
             is_changed: report.is_changed(),
-            layout: if report.is_changed() { report.layout.words() } else { String::new() },
-            gone: report.gone,
+            layout: if report.is_changed() { report.layout.description() } else { String::new() },
+            gone: report.removed_uses,
         }
     }
 }
@@ -102,42 +102,42 @@ pub struct ArrayFindings {
 
 impl ArrayFindings {
     /// Removes the findings that comments suppress.
-    pub fn without(mut self, allowances: &mut Allowances) -> Self {
-        self.heading = self.heading.filter(|finding| !allowances.silence(finding, None));
-        self.uses.retain(|finding| !allowances.silence(finding, None));
+    pub fn without_suppressed(mut self, allowances: &mut Allowances) -> Self {
+        self.heading = self.heading.filter(|finding| !allowances.suppress(finding, None));
+        self.uses.retain(|finding| !allowances.suppress(finding, None));
         self
     }
 }
 
 /// Returns the findings of a comparison: the arrays with suspicious uses first, then by name.
-pub fn groups(comparison: &ProgramComparison, speller: Speller<'_>) -> Vec<ArrayFindings> {
+pub fn findings_by_array(comparison: &ProgramComparison, speller: Speller<'_>) -> Vec<ArrayFindings> {
     let mut arrays: Vec<&ArrayReport> = comparison.arrays.iter().collect();
     let worst =
-        |array: &ArrayReport| array.uses.iter().map(|array_use| array_use.class).min().unwrap_or(UseClass::Follows);
+        |array: &ArrayReport| array.uses.iter().map(|array_use| array_use.class).min().unwrap_or(UseClass::UpToDate);
     arrays.sort_by(|left, right| (worst(left), &left.array).cmp(&(worst(right), &right.array)));
-    arrays.into_iter().filter_map(|array| group(array, speller)).collect()
+    arrays.into_iter().filter_map(|array| array_findings(array, speller)).collect()
 }
 
-fn group(array: &ArrayReport, speller: Speller<'_>) -> Option<ArrayFindings> {
-    let allocated = array.allocation.as_ref().map(|allocation| &allocation.place);
-    let declared = array.now.as_ref().map(|declaration| &declaration.place);
-    let location = allocated.or(declared).or(array.uses.first().map(|array_use| &array_use.place))?.location();
-    let message = speller.sentence(&headline(array), &location);
+fn array_findings(array: &ArrayReport, speller: Speller<'_>) -> Option<ArrayFindings> {
+    let allocated = array.allocation.as_ref().map(|allocation| &allocation.location);
+    let declared = array.new_declaration.as_ref().map(|declaration| &declaration.place);
+    let location = allocated.or(declared).or(array.uses.first().map(|array_use| &array_use.location))?.location();
+    let message = speller.respell_sentence(&headline(array), &location);
     let record = ArrayRecord::new(array, speller, &location);
     let mut heading = Finding::new(&rules::LAYOUT_CHANGED, location, message);
-    heading.remark(counts(array));
-    heading.record(ArrayRecord::NAME, &record);
-    let uses = array.uses.iter().map(|array_use| finding(array, array_use, speller)).collect();
+    heading.add_remark(use_counts_text(array));
+    heading.add_record(ArrayRecord::NAME, &record);
+    let uses = array.uses.iter().map(|array_use| use_finding(array, array_use, speller)).collect();
     Some(ArrayFindings { heading: Some(heading), uses, is_harmless: array.is_harmless() })
 }
 
 /// Describes the change of an array.
 fn headline(array: &ArrayReport) -> String {
     let name = &array.array;
-    let (Some(before), Some(new_declaration)) = (&array.before, &array.now) else {
+    let (Some(before), Some(new_declaration)) = (&array.old_declaration, &array.new_declaration) else {
         return format!("'{name}' is declared as before");
     };
-    let shape = |declared: &ArrayDeclaration| list(Some(&declared.bounds));
+    let shape = |declared: &ArrayDeclaration| subscripts_text(Some(&declared.bounds));
     let mut clauses = Vec::new();
     if before.array != new_declaration.array {
         clauses.push(format!("'{name}' replaces '{}'", before.array));
@@ -145,7 +145,7 @@ fn headline(array: &ArrayReport) -> String {
     if before.bounds != new_declaration.bounds {
         clauses.push(format!("'{name}' changed from {} to {}", shape(before), shape(new_declaration)));
     }
-    if let Some(ChangedAllocation { before, now: new_bounds, .. }) = &array.allocation {
+    if let Some(ChangedAllocation { old_bounds: before, new_bounds, .. }) = &array.allocation {
         clauses.push(format!("'{name}' changed from {before} to {new_bounds}"));
     }
     if before.kind != new_declaration.kind {
@@ -155,7 +155,7 @@ fn headline(array: &ArrayReport) -> String {
         clauses.push(format!("'{name}' changed from {} to {}", before.type_, new_declaration.type_));
     }
     if array.is_changed() {
-        let words = array.layout.words();
+        let words = array.layout.description();
         clauses.push(if clauses.is_empty() { format!("'{name}' is declared as before: {words}") } else { words });
     } else if clauses.is_empty() {
         clauses.push(format!("'{name}' is declared as before"));
@@ -171,21 +171,25 @@ fn counts_in_words(count: impl Fn(UseClass) -> usize) -> String {
         number => Some(format!("{number} {plural}")),
     };
     let parts = [
-        phrase_for(UseClass::DiffersOtherwise, "changed unexpectedly", "changed unexpectedly"),
-        phrase_for(UseClass::StillOld, "is stale", "are stale"),
-        phrase_for(UseClass::Argument, "does not match its dummy argument", "do not match their dummy arguments"),
+        phrase_for(UseClass::UnexplainedChange, "changed unexpectedly", "changed unexpectedly"),
+        phrase_for(UseClass::Stale, "is stale", "are stale"),
+        phrase_for(
+            UseClass::ArgumentMismatch,
+            "does not match its dummy argument",
+            "do not match their dummy arguments",
+        ),
         phrase_for(UseClass::NotCompared, "could not be compared", "could not be compared"),
-        phrase_for(UseClass::Follows, "is up to date", "are up to date"),
+        phrase_for(UseClass::UpToDate, "is up to date", "are up to date"),
     ];
     parts.into_iter().flatten().collect::<Vec<_>>().join(", ")
 }
 
-fn counts(array: &ArrayReport) -> String {
+fn use_counts_text(array: &ArrayReport) -> String {
     let mut parts = counts_in_words(|class| array.count(class));
-    if array.gone > 0 {
-        let verb_phrase = if array.gone == 1 { "was removed" } else { "were removed" };
+    if array.removed_uses > 0 {
+        let verb_phrase = if array.removed_uses == 1 { "was removed" } else { "were removed" };
         let separator = if parts.is_empty() { "" } else { ", " };
-        parts.push_str(&format!("{separator}{} {verb_phrase}", array.gone));
+        parts.push_str(&format!("{separator}{} {verb_phrase}", array.removed_uses));
     }
     match (parts.is_empty(), array.is_changed()) {
         (false, _) => format!("uses: {parts}"),
@@ -194,28 +198,28 @@ fn counts(array: &ArrayReport) -> String {
     }
 }
 
-fn finding(array: &ArrayReport, array_use: &ComparedUse, speller: Speller<'_>) -> Finding {
+fn use_finding(array: &ArrayReport, array_use: &ComparedUse, speller: Speller<'_>) -> Finding {
     let rule: &'static Rule = match array_use.class {
-        UseClass::DiffersOtherwise => &rules::UNEXPLAINED_USE_CHANGE,
-        UseClass::StillOld => &rules::STALE_ARRAY_USE,
-        UseClass::Argument => &rules::ARGUMENT_SHAPE_DIFFERS,
+        UseClass::UnexplainedChange => &rules::UNEXPLAINED_USE_CHANGE,
+        UseClass::Stale => &rules::STALE_ARRAY_USE,
+        UseClass::ArgumentMismatch => &rules::ARGUMENT_SHAPE_DIFFERS,
         UseClass::NotCompared => &rules::USE_NOT_COMPARED,
-        UseClass::Follows => &rules::USE_FOLLOWS,
+        UseClass::UpToDate => &rules::USE_FOLLOWS,
     };
-    let location = array_use.place.location();
+    let location = array_use.location.location();
     let message = match array_use.class {
-        UseClass::Follows => format!("This use of '{}' matches the new layout", array.array),
-        _ => array_use.why.clone(),
+        UseClass::UpToDate => format!("This use of '{}' matches the new layout", array.array),
+        _ => array_use.message.clone(),
     };
-    let respell = |sentence: &str| speller.sentence(sentence, &location);
+    let respell = |sentence: &str| speller.respell_sentence(sentence, &location);
     let mut finding = Finding::new(rule, location.clone(), respell(&message));
     finding.notes = array_use.notes.iter().cloned().map(Note::Remark).collect();
     let blamed_subscripts =
-        array_use.subscripts.iter().map(|(provenance, label)| (provenance.location(), respell(label)));
+        array_use.wrong_subscripts.iter().map(|(provenance, label)| (provenance.location(), respell(label)));
     finding.marks = blamed_subscripts.map(|(location, label)| Mark { location, label, is_primary: true }).collect();
     let class = array_use.class.name();
-    let unit = speller.identity(&array_use.unit, &location);
-    finding.record(UseRecord::NAME, &UseRecord { array: &array.array, unit, class });
+    let unit = speller.respell_name(&array_use.unit, &location);
+    finding.add_record(UseRecord::NAME, &UseRecord { array: &array.array, unit, class });
     finding
 }
 
@@ -228,7 +232,7 @@ pub(super) fn changed_footprints(
 ) -> Vec<Finding> {
     let mut groups: BTreeMap<_, BTreeMap<&Location, &Finding>> = BTreeMap::new();
     for change in
-        comparison.footprints.changes.iter().flatten().filter(|change| !allowances.silence(&change.finding, None))
+        comparison.footprints.changes.iter().flatten().filter(|change| !allowances.suppress(&change.finding, None))
     {
         let location = &change.finding.location;
         groups.entry((&location.path, &change.difference)).or_default().entry(location).or_insert(&change.finding);
@@ -236,8 +240,9 @@ pub(super) fn changed_footprints(
     let mut findings = Vec::new();
     for mut group in groups.into_values() {
         let Some((location, first)) = group.pop_first() else { continue };
-        let notes = first.remarks().map(|remark| Note::Remark(speller.sentence(remark, location))).collect();
-        let mut finding = Finding { message: speller.sentence(&first.message, location), notes, ..first.clone() };
+        let notes = first.remarks().map(|remark| Note::Remark(speller.respell_sentence(remark, location))).collect();
+        let mut finding =
+            Finding { message: speller.respell_sentence(&first.message, location), notes, ..first.clone() };
         if !group.is_empty() {
             finding.add_repeats(group.into_keys().cloned().collect());
         }
@@ -248,10 +253,10 @@ pub(super) fn changed_footprints(
 }
 
 /// Returns the summary sentence that ends the output of `guard`.
-pub fn closing(comparison: &ProgramComparison) -> String {
+pub fn closing_text(comparison: &ProgramComparison) -> String {
     let count = |class: UseClass| comparison.arrays.iter().map(|array| array.count(class)).sum::<usize>();
     let changed = comparison.arrays.iter().filter(|array| array.is_changed()).count();
-    let units = counted(comparison.units, "unit");
+    let units = counted(comparison.matched_units, "unit");
     let words = counts_in_words(count);
     let text = match (changed, words.as_str()) {
         (0, "") => format!("{units} compared, no array changed its layout"),
@@ -261,7 +266,7 @@ pub fn closing(comparison: &ProgramComparison) -> String {
         (1, _) => format!("{units} compared, 1 array changed its layout; uses: {words}"),
         _ => format!("{units} compared, {changed} arrays changed their layout; uses: {words}"),
     };
-    let text = match comparison.not_understood {
+    let text = match comparison.unparsed_statements {
         0 => text,
         count => format!("{text}\n{} could not be parsed (`infer --report -v` shows why)", counted(count, "statement")),
     };

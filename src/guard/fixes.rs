@@ -1,7 +1,7 @@
 //! Finds the specification comments that a change of array dimensions makes out of date, and computes their new text.
 //!
 //! The declaration of a region variable is rewritten if all arrays that depend on it changed in the same way
-//! ([`renewals`]) and all specifications hold afterwards. Any other specification whose uses are up to date is replaced
+//! ([`region_updates`]) and all specifications hold afterwards. Any other specification whose uses are up to date is replaced
 //! by the inferred specification, as `check` would do. Comments on code from an included file or a macro are reported
 //! but not edited.
 
@@ -16,17 +16,17 @@ use camfort_project::workspace::{Driver, FileView, OtherFiles, Project, SourceOp
 use camfort_source::LineColumn;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::affected::Words;
-use super::comments::{CommentPlace, FileComments};
+use super::affected::FileWords;
+use super::comments::{CommentLocation, FileComments};
 use super::compare::ProgramComparison;
 use super::out_of_date::UseOutcomes;
 use super::rules::SPECIFICATION_OUT_OF_DATE;
 use super::snapshot::{Snapshot, UnitSnapshot};
-use super::variables::{NewText, Renewal, renewals};
+use super::variables::{CommentUpdate, RegionUpdate, region_updates};
 use camfort_stencil::{Check, CheckOptions, rules};
 
 /// The context for checking the comments of a program.
-pub struct Comments<'c> {
+pub struct CommentChecker<'c> {
     /// The driver that analyses files in parallel.
     pub driver: &'c Driver,
     /// The current version of the program.
@@ -35,10 +35,10 @@ pub struct Comments<'c> {
     pub options: CheckOptions,
 }
 
-impl Comments<'_> {
+impl CommentChecker<'_> {
     /// Returns a G007 finding for each specification comment that is out of date although the code below the comment
     /// was updated. `project` contains the recorded files.
-    pub fn out_of_date(
+    pub fn out_of_date_findings(
         &self,
         project: &Project,
         new_snapshot: &Snapshot,
@@ -46,40 +46,41 @@ impl Comments<'_> {
     ) -> Vec<Finding> {
         let session = Session::new(project, self.options.clone());
         let outcomes = UseOutcomes::new(comparison);
-        let mut files = self.described(&session, &self.listed(new_snapshot, comparison));
+        let mut files = self.collect_comments(&session, &self.files_with_listed_uses(new_snapshot, comparison));
         let listed_count = files.len();
-        self.add_sharing(&mut files, &outcomes);
-        let renewals = self.driver.install(|| renewals(&files, &outcomes));
-        let (verified_renewals, rejected_renewals) = self.verified(&files, renewals);
+        self.add_files_sharing_regions(&mut files, &outcomes);
+        let renewals = self.driver.install(|| region_updates(&files, &outcomes));
+        let (verified_renewals, rejected_renewals) = self.partition_verified(&files, renewals);
         let renewed: FxHashSet<(usize, usize)> =
             verified_renewals.iter().flat_map(|renewal| &renewal.comments).copied().collect();
-        let mut findings: Vec<Finding> = verified_renewals.iter().flat_map(of_renewal).collect();
-        findings.extend(rejected_renewals.iter().flat_map(vanishing));
+        let mut findings: Vec<Finding> = verified_renewals.iter().flat_map(update_findings).collect();
+        findings.extend(rejected_renewals.iter().flat_map(vanishing_region_findings));
         let file_findings = |&(number, file): &(usize, &FileComments)| {
             let is_renewed = |comment: usize| renewed.contains(&(number, comment));
-            expanded(&session, file, &outcomes, &is_renewed)
+            replacement_findings(&session, file, &outcomes, &is_renewed)
         };
         let numbered: Vec<(usize, &FileComments)> = files[..listed_count].iter().enumerate().collect();
         findings.extend(self.driver.map(&numbered, file_findings).into_iter().flatten());
         // Report a comment once even if several files include it.
         findings.sort_by(|left, right| {
-            (&left.location, &left.message, inferred(left), left.fix.is_none()).cmp(&(
+            (&left.location, &left.message, inferred_specifications(left), left.fix.is_none()).cmp(&(
                 &right.location,
                 &right.message,
-                inferred(right),
+                inferred_specifications(right),
                 right.fix.is_none(),
             ))
         });
         findings.dedup_by(|left, right| {
-            (&left.location, &left.message, inferred(left)) == (&right.location, &right.message, inferred(right))
+            (&left.location, &left.message, inferred_specifications(left))
+                == (&right.location, &right.message, inferred_specifications(right))
         });
         findings
     }
 
     /// Returns the files that contain an array use listed in the comparison.
-    fn listed(&self, new_snapshot: &Snapshot, comparison: &ProgramComparison) -> Vec<PathBuf> {
+    fn files_with_listed_uses(&self, new_snapshot: &Snapshot, comparison: &ProgramComparison) -> Vec<PathBuf> {
         let uses = comparison.arrays.iter().flat_map(|array| &array.uses);
-        let paths: FxHashSet<&PathBuf> = uses.map(|array_use| &*array_use.statement.path).collect();
+        let paths: FxHashSet<&PathBuf> = uses.map(|array_use| &*array_use.statement_location.path).collect();
         let is_listed =
             |unit: &&UnitSnapshot| unit.statements.iter().any(|statement| paths.contains(&*statement.place.path));
         let names: FxHashSet<&str> =
@@ -89,11 +90,11 @@ impl Comments<'_> {
     }
 
     /// Collects the comments of the given files, skipping unreadable files.
-    fn described(&self, session: &Session<'_, Check>, paths: &[PathBuf]) -> Vec<FileComments> {
+    fn collect_comments(&self, session: &Session<'_, Check>, paths: &[PathBuf]) -> Vec<FileComments> {
         let file_comments = |path: &PathBuf| {
             let view = session.project().read(path).ok()?;
-            let comments = session.ask(|check, context| {
-                check.with_subject(&view, context, |input, solver| FileComments::new(input, solver))
+            let comments = session.query(|check, context| {
+                check.with_check_input(&view, context, |input, solver| FileComments::new(input, solver))
             });
             Some(comments)
         };
@@ -102,11 +103,11 @@ impl Comments<'_> {
 
     /// Adds to `files` the other files that use an exported region variable, if the variable's declaration may have to
     /// change.
-    fn add_sharing(&self, files: &mut Vec<FileComments>, outcomes: &UseOutcomes<'_>) {
+    fn add_files_sharing_regions(&self, files: &mut Vec<FileComments>, outcomes: &UseOutcomes<'_>) {
         let is_old = |file: &FileComments| {
             file.comments.iter().any(|comment| {
-                let is_exported = comment.names.iter().any(|name| name.file.is_none());
-                is_exported && comment.claims.iter().any(|claim| outcomes.is_old(comment, claim))
+                let is_exported = comment.mentioned_variables.iter().any(|name| name.file.is_none());
+                is_exported && comment.claims.iter().any(|claim| outcomes.is_out_of_date(comment, claim))
             })
         };
         if !files.iter().any(is_old) {
@@ -115,42 +116,49 @@ impl Comments<'_> {
         // The modules of unaffected files are not indexed yet.
         let Program { options, .. } = self.program;
         let paths = self.program.paths();
-        let project = self.driver.project(&paths, &paths, options.clone(), OtherFiles::Never, None, || {});
+        let project = self.driver.build_project(&paths, &paths, options.clone(), OtherFiles::Never, None, || {});
         let session = Session::new(&project, self.options.clone());
-        let words = |path: &PathBuf| options.files.read(path).map(|bytes| Words::new(&bytes)).unwrap_or_default();
+        let words = |path: &PathBuf| options.files.read(path).map(|bytes| FileWords::new(&bytes)).unwrap_or_default();
         let described_paths: FxHashSet<PathBuf> = files.iter().map(|file| file.path.clone()).collect();
         let left: Vec<PathBuf> = paths.into_iter().filter(|path| !described_paths.contains(path)).collect();
         let words = self.driver.map(&left, words);
-        let mut left: Vec<(PathBuf, Words)> = left.into_iter().zip(words).collect();
+        let mut left: Vec<(PathBuf, FileWords)> = left.into_iter().zip(words).collect();
         loop {
-            let comments = files.iter().flat_map(|file| &file.comments).flat_map(|comment| &comment.names);
-            let regions = files.iter().flat_map(|file| &file.regions).flat_map(|region| &region.names);
+            let comments =
+                files.iter().flat_map(|file| &file.comments).flat_map(|comment| &comment.mentioned_variables);
+            let regions = files.iter().flat_map(|file| &file.regions).flat_map(|region| &region.mentioned_variables);
             let names: FxHashSet<&str> =
                 comments.chain(regions).filter(|id| id.file.is_none()).map(|id| id.name.as_str()).collect();
             let (naming, remaining_files): (Vec<_>, Vec<_>) =
-                left.into_iter().partition(|(_, words)| names.iter().any(|name| words.hold(name)));
+                left.into_iter().partition(|(_, words)| names.iter().any(|name| words.contains(name)));
             if naming.is_empty() {
                 return;
             }
             let naming: Vec<PathBuf> = naming.into_iter().map(|(path, _)| path).collect();
-            files.extend(self.described(&session, &naming));
+            files.extend(self.collect_comments(&session, &naming));
             left = remaining_files;
         }
     }
 
     /// Splits the proposed updates of region variables into two lists. The first holds the updates after which all
     /// affected specifications hold, and the second holds the rest.
-    fn verified(&self, files: &[FileComments], renewals: Vec<Renewal>) -> (Vec<Renewal>, Vec<Renewal>) {
-        let (possible, impossible_renewals): (Vec<Renewal>, Vec<Renewal>) = renewals.into_iter().partition(|renewal| {
-            renewal.vanishing.is_empty() && renewal.texts.iter().all(|text| text.place.lines.is_some())
-        });
+    fn partition_verified(
+        &self,
+        files: &[FileComments],
+        renewals: Vec<RegionUpdate>,
+    ) -> (Vec<RegionUpdate>, Vec<RegionUpdate>) {
+        let (possible, impossible_renewals): (Vec<RegionUpdate>, Vec<RegionUpdate>) =
+            renewals.into_iter().partition(|renewal| {
+                renewal.vanishing_variables.is_empty()
+                    && renewal.comment_updates.iter().all(|text| text.location.lines.is_some())
+            });
         if possible.is_empty() {
             return (possible, impossible_renewals);
         }
         let mut changes: FxHashMap<&Path, Vec<LineChange>> = FxHashMap::default();
-        for text in possible.iter().flat_map(|renewal| &renewal.texts) {
-            if let Some(lines) = &text.place.lines {
-                changes.entry(&lines.path).or_default().push(lines.instead(std::slice::from_ref(&text.text)));
+        for text in possible.iter().flat_map(|renewal| &renewal.comment_updates) {
+            if let Some(lines) = &text.location.lines {
+                changes.entry(&lines.path).or_default().push(lines.replacement(std::slice::from_ref(&text.text)));
             }
         }
         let Program { options, .. } = self.program;
@@ -159,26 +167,29 @@ impl Comments<'_> {
             .filter_map(|(path, changes)| {
                 Some((
                     path.to_path_buf(),
-                    edit::change(&options.files.read(path).ok()?, &edit::in_turn(changes.iter())),
+                    edit::apply_changes(
+                        &options.files.read(path).ok()?,
+                        &edit::sorted_without_conflicts(changes.iter()),
+                    ),
                 ))
             })
             .collect();
         let edited = options.files.clone().with_overlay(move |path| changed.get(path).cloned());
         let options = SourceOptions { files: edited, ..options.clone() };
         let paths = self.program.paths();
-        let project = self.driver.project(&paths, &paths, options, OtherFiles::Never, None, || {});
+        let project = self.driver.build_project(&paths, &paths, options, OtherFiles::Never, None, || {});
         let session = Session::new(&project, self.options.clone());
         let affected_files: FxHashSet<usize> =
             possible.iter().flat_map(|renewal| &renewal.comments).map(|(file, _)| *file).collect();
         let paths: Vec<PathBuf> = affected_files.iter().map(|&file| files[file].path.clone()).collect();
         let after: FxHashMap<PathBuf, FileComments> =
-            self.described(&session, &paths).into_iter().map(|file| (file.path.clone(), file)).collect();
+            self.collect_comments(&session, &paths).into_iter().map(|file| (file.path.clone(), file)).collect();
         let comment_holds = |(file, comment): &(usize, usize)| {
             let after =
                 after.get(&files[*file].path).filter(|after| after.comments.len() == files[*file].comments.len());
             after.is_some_and(|after| after.comments[*comment].claims.iter().all(|claim| claim.holds))
         };
-        let (verified_renewals, failed): (Vec<Renewal>, Vec<Renewal>) =
+        let (verified_renewals, failed): (Vec<RegionUpdate>, Vec<RegionUpdate>) =
             possible.into_iter().partition(|renewal| renewal.comments.iter().all(comment_holds));
         (verified_renewals, impossible_renewals.into_iter().chain(failed).collect())
     }
@@ -189,49 +200,51 @@ const NOT_EDITABLE: &str =
 
 /// Returns the findings for the comments that must be updated together with a region variable. If any of these comments
 /// cannot be edited, no finding gets a fix.
-fn of_renewal(renewal: &Renewal) -> Vec<Finding> {
-    let is_editable = |text: &NewText| text.place.is_editable;
-    let is_edited = renewal.texts.iter().all(is_editable);
-    let finding_for = |text: &NewText| {
-        let message = match &text.declared {
+fn update_findings(renewal: &RegionUpdate) -> Vec<Finding> {
+    let is_editable = |text: &CommentUpdate| text.location.is_editable;
+    let is_edited = renewal.comment_updates.iter().all(is_editable);
+    let finding_for = |text: &CommentUpdate| {
+        let message = match &text.declared_variable {
             Some(name) => format!(
                 "Region variable '{name}' is out of date: all the array uses that it describes have the new layout"
             ),
-            None => OLD.to_owned(),
+            None => OUT_OF_DATE_MESSAGE.to_owned(),
         };
-        let mut stale = Finding::new(&SPECIFICATION_OUT_OF_DATE, text.place.location.clone(), message);
-        match (&text.place.lines, is_edited) {
+        let mut stale = Finding::new(&SPECIFICATION_OUT_OF_DATE, text.location.location.clone(), message);
+        match (&text.location.lines, is_edited) {
             (Some(lines), true) => {
-                let changes = vec![lines.instead(std::slice::from_ref(&text.text))];
+                let changes = vec![lines.replacement(std::slice::from_ref(&text.text))];
                 stale.fix =
                     SPECIFICATION_OUT_OF_DATE.fix.map(|description| Fix { description, changes, safe_changes: None });
             }
             _ if is_editable(text) => {
-                stale.remark("No automatic fix: another comment would have to change too, and cannot be edited");
+                stale.add_remark("No automatic fix: another comment would have to change too, and cannot be edited");
             }
-            _ => stale.remark(NOT_EDITABLE),
+            _ => stale.add_remark(NOT_EDITABLE),
         }
         stale.notes.push(Note::Inferred(text.text.clone()));
         stale
     };
-    renewal.texts.iter().map(finding_for).collect()
+    renewal.comment_updates.iter().map(finding_for).collect()
 }
 
 /// Returns the findings for region variables that would have no constraint left after an update.
-fn vanishing(renewal: &Renewal) -> Vec<Finding> {
-    let stale = |(comment_place, name): &(CommentPlace, String)| {
+fn vanishing_region_findings(renewal: &RegionUpdate) -> Vec<Finding> {
+    let stale = |(comment_place, name): &(CommentLocation, String)| {
         let message = format!("Region variable '{name}' describes only the dimension that was removed");
         let mut stale = Finding::new(&SPECIFICATION_OUT_OF_DATE, comment_place.location.clone(), message);
-        stale.remark("The fix keeps this declaration, but replaces each use of the variable with the inferred region");
+        stale.add_remark(
+            "The fix keeps this declaration, but replaces each use of the variable with the inferred region",
+        );
         stale
     };
-    renewal.vanishing.iter().map(stale).collect()
+    renewal.vanishing_variables.iter().map(stale).collect()
 }
 
-const OLD: &str = "The specification is out of date: the array and its uses have a new layout";
+const OUT_OF_DATE_MESSAGE: &str = "The specification is out of date: the array and its uses have a new layout";
 
 /// Returns the findings for the specifications of a file that must be replaced by inferred specifications.
-fn expanded(
+fn replacement_findings(
     session: &Session<'_, Check>,
     file: &FileComments,
     outcomes: &UseOutcomes<'_>,
@@ -239,9 +252,9 @@ fn expanded(
 ) -> Vec<Finding> {
     let mut old: FxHashSet<(&Path, LineColumn, &str)> = FxHashSet::default();
     for (number, comment) in file.comments.iter().enumerate() {
-        for claim in comment.claims.iter().filter(|claim| outcomes.is_old(comment, claim)) {
+        for claim in comment.claims.iter().filter(|claim| outcomes.is_out_of_date(comment, claim)) {
             if let Some(read) = claim.read.as_ref().filter(|_| !is_renewed(number)) {
-                old.insert((&read.root.path, read.root.start, &read.name));
+                old.insert((&read.root_location.path, read.root_location.start, &read.name));
             }
         }
     }
@@ -250,12 +263,12 @@ fn expanded(
     }
     let Ok(view) = session.project().read(&file.path) else { return Vec::new() };
     let is_old = |root: &Location, name: &str| old.contains(&(root.path.as_path(), root.start, name));
-    let result = session.ask(|check, context| check.check(&view, context, Some(&is_old)));
-    result.findings.iter().filter(|finding| is_about_code(finding)).map(out_of_date).collect()
+    let result = session.query(|check, context| check.check(&view, context, Some(&is_old)));
+    result.findings.iter().filter(|finding| is_code_mismatch(finding)).map(out_of_date_finding).collect()
 }
 
 /// Returns whether a finding reports a mismatch between the code and its specification comment.
-fn is_about_code(finding: &Finding) -> bool {
+fn is_code_mismatch(finding: &Finding) -> bool {
     let mismatch_rules = [
         &rules::INVALID_DIMENSION,
         &rules::REGION_DIFFERS,
@@ -269,19 +282,19 @@ fn is_about_code(finding: &Finding) -> bool {
     mismatch_rules.iter().any(|rule| rule.code == finding.rule.code)
 }
 
-fn inferred(finding: &Finding) -> Vec<&str> {
-    finding.inferred().collect()
+fn inferred_specifications(finding: &Finding) -> Vec<&str> {
+    finding.inferred_specifications().collect()
 }
 
-fn out_of_date(finding: &Finding) -> Finding {
-    let mut stale = Finding::new(&SPECIFICATION_OUT_OF_DATE, finding.location.clone(), OLD);
+fn out_of_date_finding(finding: &Finding) -> Finding {
+    let mut stale = Finding::new(&SPECIFICATION_OUT_OF_DATE, finding.location.clone(), OUT_OF_DATE_MESSAGE);
     stale.marks = finding.marks.iter().filter(|mark| !mark.is_primary).cloned().collect();
-    let inferred = inferred(finding);
+    let inferred = inferred_specifications(finding);
     stale.fix.clone_from(&finding.fix);
     if inferred.is_empty() {
-        stale.remark("No automatic fix: no specification can describe the new reads");
+        stale.add_remark("No automatic fix: no specification can describe the new reads");
     } else if stale.fix.is_none() {
-        stale.remark(NOT_EDITABLE);
+        stale.add_remark(NOT_EDITABLE);
     }
     stale.notes.extend(inferred.into_iter().map(|text| Note::Inferred(text.to_owned())));
     stale
@@ -292,9 +305,9 @@ fn out_of_date(finding: &Finding) -> Finding {
 /// # Errors
 ///
 /// If the changes would affect more than comments.
-pub fn rewritten(view: &FileView<'_>, changes: &[LineChange]) -> anyhow::Result<Vec<u8>> {
+pub fn rewritten_text(view: &FileView<'_>, changes: &[LineChange]) -> anyhow::Result<Vec<u8>> {
     let (path, original) = (view.path(), view.bytes());
-    let fixed = edit::change(original, changes);
+    let fixed = edit::apply_changes(original, changes);
     if !edit::is_change_of(&fixed, original, changes) || !view.is_same_program(&fixed) {
         anyhow::bail!("'{}' was not modified: the fix would change the program (please report this)", path.display());
     }
@@ -302,12 +315,12 @@ pub fn rewritten(view: &FileView<'_>, changes: &[LineChange]) -> anyhow::Result<
 }
 
 /// Collects the fixes of the findings, by file.
-pub fn changes(findings: &[Finding]) -> Vec<(PathBuf, Vec<LineChange>)> {
+pub fn changes_by_file(findings: &[Finding]) -> Vec<(PathBuf, Vec<LineChange>)> {
     let mut by_file: BTreeMap<&PathBuf, Vec<&LineChange>> = BTreeMap::new();
     for finding in findings {
         let changes = finding.fix.iter().flat_map(|fix| &fix.changes);
         by_file.entry(&finding.location.path).or_default().extend(changes);
     }
     let changed = by_file.into_iter().filter(|(_, changes)| !changes.is_empty());
-    changed.map(|(path, changes)| (path.clone(), edit::in_turn(changes.into_iter()))).collect()
+    changed.map(|(path, changes)| (path.clone(), edit::sorted_without_conflicts(changes.into_iter()))).collect()
 }

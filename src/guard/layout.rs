@@ -10,18 +10,18 @@ use super::affine::{SymbolicSubscript, TextualSum};
 
 /// The highest array rank for which every permutation of the dimensions is tried. For higher ranks, only
 /// order-preserving mappings and single swaps are tried.
-const EVERY_ORDER: usize = 4;
+const MAX_PERMUTED_RANK: usize = 4;
 
 /// The change of an array's dimensions.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Layout {
+pub struct LayoutChange {
     /// For each current dimension, its index in the old array, or `None` if the dimension is new.
-    pub from: Vec<Option<usize>>,
+    pub old_dimensions: Vec<Option<usize>>,
     /// The amount by which the indices increased in each current dimension.
     pub shift: Vec<i64>,
     /// The number of elements that each current dimension gained because only its lower bound moved. Indices are
     /// unaffected, but a use of the whole dimension has a different extent.
-    pub grown: Vec<i64>,
+    pub growth: Vec<i64>,
     /// The old rank.
     pub old_rank: usize,
     /// Whether the extents or some use of the array support this mapping. If false, the rank changed and the dimensions
@@ -29,13 +29,13 @@ pub struct Layout {
     pub is_known: bool,
 }
 
-impl Layout {
+impl LayoutChange {
     /// Returns the identity mapping, which describes an unchanged array of the given rank.
-    pub fn same(rank: usize) -> Self {
-        Layout {
-            from: (0..rank).map(Some).collect(),
+    pub fn identity(rank: usize) -> Self {
+        LayoutChange {
+            old_dimensions: (0..rank).map(Some).collect(),
             shift: vec![0; rank],
-            grown: vec![0; rank],
+            growth: vec![0; rank],
             old_rank: rank,
             is_known: true,
         }
@@ -43,19 +43,20 @@ impl Layout {
 
     /// Returns the rank of the array after the change.
     pub fn rank(&self) -> usize {
-        self.from.len()
+        self.old_dimensions.len()
     }
 
     /// Returns whether every subscript keeps its meaning.
-    pub fn is_same(&self) -> bool {
+    pub fn is_identity(&self) -> bool {
         self.rank() == self.old_rank
-            && self.from.iter().enumerate().all(|(dimension, from)| *from == Some(dimension))
-            && self.shift.iter().chain(&self.grown).all(|&number| number == 0)
+            && self.old_dimensions.iter().enumerate().all(|(dimension, from)| *from == Some(dimension))
+            && self.shift.iter().chain(&self.growth).all(|&number| number == 0)
     }
 
     /// Returns whether the rank or the order of the dimensions changed.
     pub fn moves_dimensions(&self) -> bool {
-        self.rank() != self.old_rank || self.from.iter().enumerate().any(|(dimension, from)| *from != Some(dimension))
+        self.rank() != self.old_rank
+            || self.old_dimensions.iter().enumerate().any(|(dimension, from)| *from != Some(dimension))
     }
 
     /// Returns whether the indices of some dimension are higher or lower than before.
@@ -64,27 +65,27 @@ impl Layout {
     }
 
     /// Returns the old dimensions that were removed.
-    pub fn dropped(&self) -> Vec<usize> {
-        (0..self.old_rank).filter(|&old| !self.from.contains(&Some(old))).collect()
+    pub fn dropped_dimensions(&self) -> Vec<usize> {
+        (0..self.old_rank).filter(|&old| !self.old_dimensions.contains(&Some(old))).collect()
     }
 
     /// Returns the dimensions that are new.
-    pub fn added(&self) -> Vec<usize> {
-        (0..self.rank()).filter(|&new| self.from[new].is_none()).collect()
+    pub fn added_dimensions(&self) -> Vec<usize> {
+        (0..self.rank()).filter(|&new| self.old_dimensions[new].is_none()).collect()
     }
 
     /// Returns the new position of an old dimension, or `None` if it was removed.
-    pub fn now(&self, old: usize) -> Option<usize> {
-        self.from.iter().position(|&from| from == Some(old))
+    pub fn new_dimension(&self, old: usize) -> Option<usize> {
+        self.old_dimensions.iter().position(|&from| from == Some(old))
     }
 
     /// Returns the dimensions that exist in both versions as (old index, new index), in their current order.
-    pub fn kept(&self) -> Vec<(usize, usize)> {
-        self.from.iter().enumerate().filter_map(|(new, old)| old.map(|old| (old, new))).collect()
+    pub fn common_dimensions(&self) -> Vec<(usize, usize)> {
+        self.old_dimensions.iter().enumerate().filter_map(|(new, old)| old.map(|old| (old, new))).collect()
     }
 
     /// Describes the change in words: `rank changed from 2 to 3, dimension 3 is new`.
-    pub fn words(&self) -> String {
+    pub fn description(&self) -> String {
         let mut words = Vec::new();
         if self.rank() != self.old_rank {
             words.push(format!("rank changed from {} to {}", self.old_rank, self.rank()));
@@ -93,9 +94,9 @@ impl Layout {
             words.push("and the old dimensions cannot be matched to the new ones".to_owned());
             return words.join(", ");
         }
-        words.extend(self.added().iter().map(|new| format!("dimension {} is new", new + 1)));
-        words.extend(self.dropped().iter().map(|old| format!("dimension {} was removed", old + 1)));
-        let retained_dimensions = self.kept();
+        words.extend(self.added_dimensions().iter().map(|new| format!("dimension {} is new", new + 1)));
+        words.extend(self.dropped_dimensions().iter().map(|old| format!("dimension {} was removed", old + 1)));
+        let retained_dimensions = self.common_dimensions();
         let moved_dimensions: Vec<&(usize, usize)> =
             retained_dimensions.iter().filter(|(old, new)| old != new).collect();
         if let (true, [(old, new), _]) = (self.rank() == self.old_rank, moved_dimensions.as_slice()) {
@@ -108,11 +109,11 @@ impl Layout {
             words.push(format!(
                 "indices of dimension {} are {} by {}",
                 new + 1,
-                direction(shift),
+                shift_direction(shift),
                 shift.unsigned_abs()
             ));
         }
-        for (new, &growth) in self.grown.iter().enumerate().filter(|(_, growth)| **growth != 0) {
+        for (new, &growth) in self.growth.iter().enumerate().filter(|(_, growth)| **growth != 0) {
             let word = if growth > 0 { "more" } else { "fewer" };
             let number = growth.unsigned_abs();
             words.push(format!("dimension {} has {number} {word} at its lower end (indices are unchanged)", new + 1));
@@ -121,15 +122,19 @@ impl Layout {
     }
 }
 
-fn direction(shift: i64) -> &'static str {
+fn shift_direction(shift: i64) -> &'static str {
     if shift < 0 { "lower" } else { "higher" }
 }
 
 /// Returns the most likely mapping between the old and new dimensions of an array. `votes` counts the uses that agree
 /// with a candidate mapping.
-pub(super) fn deduce(old: &[SymbolicSubscript], new: &[SymbolicSubscript], votes: &dyn Fn(&Layout) -> usize) -> Layout {
-    let mut mappings = candidates(old.len(), new.len());
-    mappings.push(by_extents(old, new));
+pub(super) fn deduce_layout(
+    old: &[SymbolicSubscript],
+    new: &[SymbolicSubscript],
+    votes: &dyn Fn(&LayoutChange) -> usize,
+) -> LayoutChange {
+    let mut mappings = candidate_mappings(old.len(), new.len());
+    mappings.push(mapping_by_extents(old, new));
     let candidates = mappings.into_iter().map(|from| {
         let per_dimension = |number: &dyn Fn(&SymbolicSubscript, &SymbolicSubscript) -> i64| -> Vec<i64> {
             from.iter()
@@ -137,16 +142,22 @@ pub(super) fn deduce(old: &[SymbolicSubscript], new: &[SymbolicSubscript], votes
                 .map(|(dimension, from)| from.map_or(0, |from| number(&old[from], &new[dimension])))
                 .collect()
         };
-        Layout { shift: per_dimension(&shift), grown: per_dimension(&grown), from, old_rank: old.len(), is_known: true }
+        LayoutChange {
+            shift: per_dimension(&index_shift),
+            growth: per_dimension(&growth),
+            old_dimensions: from,
+            old_rank: old.len(),
+            is_known: true,
+        }
     });
-    let extents = |layout: &Layout| {
+    let extents = |layout: &LayoutChange| {
         let keeps_extent = |(dimension, from): (usize, &Option<usize>)| {
             from.is_some_and(|from| has_same_extent(&old[from], &new[dimension]))
         };
-        layout.from.iter().enumerate().filter(|pair| keeps_extent((pair.0, pair.1))).count()
+        layout.old_dimensions.iter().enumerate().filter(|pair| keeps_extent((pair.0, pair.1))).count()
     };
-    let disorder = |layout: &Layout| {
-        let old_dimensions: Vec<usize> = layout.from.iter().filter_map(|from| *from).collect();
+    let disorder = |layout: &LayoutChange| {
+        let old_dimensions: Vec<usize> = layout.old_dimensions.iter().filter_map(|from| *from).collect();
         let inversions: usize = (0..old_dimensions.len())
             .map(|position| {
                 old_dimensions[position..]
@@ -156,12 +167,20 @@ pub(super) fn deduce(old: &[SymbolicSubscript], new: &[SymbolicSubscript], votes
             })
             .sum();
         // In a tie, prefer the layout whose new dimension is the last.
-        let distance_from_end: usize = layout.added().iter().map(|&new| layout.rank() - new).sum();
-        (inversions, distance_from_end, layout.dropped().iter().map(|&old| layout.old_rank - old).sum::<usize>())
+        let distance_from_end: usize = layout.added_dimensions().iter().map(|&new| layout.rank() - new).sum();
+        (
+            inversions,
+            distance_from_end,
+            layout.dropped_dimensions().iter().map(|&old| layout.old_rank - old).sum::<usize>(),
+        )
     };
     let best = candidates.max_by_key(|layout| (extents(layout), votes(layout), std::cmp::Reverse(disorder(layout))));
-    let unknown =
-        || Layout { from: vec![None; new.len()], old_rank: old.len(), is_known: false, ..Layout::same(new.len()) };
+    let unknown = || LayoutChange {
+        old_dimensions: vec![None; new.len()],
+        old_rank: old.len(),
+        is_known: false,
+        ..LayoutChange::identity(new.len())
+    };
     let mut best = best.unwrap_or_else(unknown);
     // Where the bounds are not written, they contradict nothing.
     let is_plausible = |(dimension, from): (usize, &Option<usize>)| match from {
@@ -171,22 +190,22 @@ pub(super) fn deduce(old: &[SymbolicSubscript], new: &[SymbolicSubscript], votes
         }
         None => true,
     };
-    let is_likely = best.from.iter().enumerate().all(is_plausible);
+    let is_likely = best.old_dimensions.iter().enumerate().all(is_plausible);
     best.is_known &= old.len() == new.len() || is_likely || votes(&best) > 0;
     best
 }
 
 /// Returns the possible mappings between old and new dimensions, given both ranks. Every dimension of the version with
 /// the lower rank has a counterpart in the other version.
-fn candidates(old: usize, new: usize) -> Vec<Vec<Option<usize>>> {
+fn candidate_mappings(old: usize, new: usize) -> Vec<Vec<Option<usize>>> {
     let lower_rank = old.min(new);
-    if old.max(new) <= EVERY_ORDER {
+    if old.max(new) <= MAX_PERMUTED_RANK {
         let mut mappings = Vec::new();
-        extend(&mut vec![None; new], 0, lower_rank, old, true, &mut mappings);
+        complete_mappings(&mut vec![None; new], 0, lower_rank, old, true, &mut mappings);
         return mappings;
     }
     let mut in_order = Vec::new();
-    extend(&mut vec![None; new], 0, lower_rank, old, false, &mut in_order);
+    complete_mappings(&mut vec![None; new], 0, lower_rank, old, false, &mut in_order);
     // Swaps are tried only if the rank is unchanged.
     let mut mappings = in_order.clone();
     for first in 0..new {
@@ -203,7 +222,7 @@ fn candidates(old: usize, new: usize) -> Vec<Vec<Option<usize>>> {
 
 /// Maps each new dimension to the first old dimension with the same extent. The remaining dimensions are matched in
 /// order.
-fn by_extents(old: &[SymbolicSubscript], new: &[SymbolicSubscript]) -> Vec<Option<usize>> {
+fn mapping_by_extents(old: &[SymbolicSubscript], new: &[SymbolicSubscript]) -> Vec<Option<usize>> {
     let mut left: Vec<usize> = (0..old.len()).collect();
     let mut from: Vec<Option<usize>> = new
         .iter()
@@ -219,7 +238,7 @@ fn by_extents(old: &[SymbolicSubscript], new: &[SymbolicSubscript]) -> Vec<Optio
 
 /// Appends to `mappings` every way to complete the mapping `from`, by placing `left` more old dimensions at positions from
 /// `position` onward.
-fn extend(
+fn complete_mappings(
     from: &mut Vec<Option<usize>>,
     position: usize,
     left: usize,
@@ -241,15 +260,15 @@ fn extend(
         let is_next = in_any_order || before.last().is_none_or(|&last| last < old_dimension);
         if left > 0 && is_next && !before.contains(&old_dimension) {
             from[position] = Some(old_dimension);
-            extend(from, position + 1, left - 1, old, in_any_order, mappings);
+            complete_mappings(from, position + 1, left - 1, old, in_any_order, mappings);
         }
     }
     from[position] = None;
-    extend(from, position + 1, left, old, in_any_order, mappings);
+    complete_mappings(from, position + 1, left, old, in_any_order, mappings);
 }
 
 /// Returns the amount by which the indices of a dimension increased, such as -1 for a change from `1:n` to `0:n-1`.
-pub(super) fn shift(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i64 {
+pub(super) fn index_shift(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i64 {
     let Some(lower) = new.lower().distance_from(&old.lower()) else { return 0 };
     match (old.upper(), new.upper()) {
         (Some(before), Some(new_upper)) if new_upper.distance_from(before) != Some(lower) => 0,
@@ -260,7 +279,7 @@ pub(super) fn shift(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i64 {
 
 /// Returns the number of elements that a dimension gained at its lower end, such as 1 for a change from `1:n` to `0:n`.
 /// The upper bound must be unchanged.
-fn grown(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i64 {
+fn growth(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i64 {
     match (old.upper(), new.upper(), new.lower().distance_from(&old.lower())) {
         (Some(before), Some(new_upper), Some(lower)) if before == new_upper => lower.saturating_neg(),
         _ => 0,
@@ -271,14 +290,14 @@ fn grown(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i64 {
 pub(super) fn has_same_extent(old: &SymbolicSubscript, new: &SymbolicSubscript) -> bool {
     match (old.upper(), new.upper()) {
         (Some(before), Some(new_upper)) => {
-            let before = extent(&old.lower(), before);
-            before.is_some() && before == extent(&new.lower(), new_upper)
+            let before = bound_difference(&old.lower(), before);
+            before.is_some() && before == bound_difference(&new.lower(), new_upper)
         }
         _ => false,
     }
 }
 
 /// Returns `upper - lower`, which is the extent minus one, or `None` on overflow.
-fn extent(lower: &TextualSum, upper: &TextualSum) -> Option<TextualSum> {
+fn bound_difference(lower: &TextualSum, upper: &TextualSum) -> Option<TextualSum> {
     upper.clone().checked_add_multiple(lower, -1)
 }

@@ -10,7 +10,7 @@
 //!   the change of the array and of the enclosing loops. It is *stale* if it is unchanged but should have changed. It
 //!   *changed unexpectedly* if the layout does not explain its change.
 //!
-//! Entry point: [`examine`]; result: [`GuardOutcome`]. Subscripts are first compared as sums with a constant. If they
+//! Entry point: [`compare_versions`]; result: [`GuardOutcome`]. Subscripts are first compared as sums with a constant. If they
 //! were rewritten, the inferred specifications decide. The specifications also reveal changes outside the subscripts.
 //!
 //! Because a subscript is a sum, the effect of a layout change on it can be computed arithmetically. This also works
@@ -53,16 +53,16 @@ mod timeout;
 mod variables;
 mod verdict;
 
-pub use comments::{CommentPlace, FileComments, RegionVariableId};
+pub use comments::{CommentLocation, FileComments, RegionVariableId};
 pub use compare::{ProgramComparison, compare};
-pub use findings::{ArrayFindings, closing, groups};
+pub use findings::{ArrayFindings, closing_text, findings_by_array};
 pub use footprint::{FootprintChange, FootprintComparison, UnitFootprints};
-pub use layout::Layout;
+pub use layout::LayoutChange;
 pub use out_of_date::UseOutcomes;
-pub use outcome::{GuardOutcome, examine};
-pub use recording::{Guard, GuardOptions, ProgramRecorder, Recorded, RecordedFile, Sides};
+pub use outcome::{GuardOutcome, compare_versions};
+pub use recording::{Guard, GuardOptions, ProgramRecorder, RecordedFile, RecordedProgram, RecordedVersions};
 pub use repair::{NewSubscript, UseRepair};
 pub use report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
 pub use snapshot::Snapshot;
 pub use spelling::{NameSpelling, ProgramSpellings, Speller};
-pub use variables::{NewText, Renewal, renewals};
+pub use variables::{CommentUpdate, RegionUpdate, region_updates};

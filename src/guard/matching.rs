@@ -16,26 +16,26 @@ use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 use similar::{Algorithm, DiffOp};
 
-use super::affine::renamed;
+use super::affine::renamed_text;
 use super::disambiguate::plain_name;
-use super::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, UseKind, own_name};
+use super::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, UseKind, unqualified_name};
 
 /// The minimum fraction of statements that two program units must have in common to be matched.
-const LEAST_SHARED: f64 = 0.5;
+const MIN_SHARED_FRACTION: f64 = 0.5;
 
 /// Returns the indices of the matching program units as (old, new), in the order of the new units.
-pub(super) fn units(old: &Snapshot, new: &Snapshot) -> Vec<(usize, usize)> {
+pub(super) fn match_units(old: &Snapshot, new: &Snapshot) -> Vec<(usize, usize)> {
     let mut matching = UnitMatching {
         old: &old.units,
         new: &new.units,
-        old_free: vec![true; old.units.len()],
-        new_free: vec![true; new.units.len()],
+        old_unmatched: vec![true; old.units.len()],
+        new_unmatched: vec![true; new.units.len()],
         pairs: Vec::new(),
     };
-    matching.by_key(|unit| (unit.name.clone(), unit.kind, unit.file.clone()));
-    matching.by_key(|unit| (unit.name.clone(), unit.kind, String::new()));
-    matching.by_contents();
-    matching.by_key(|unit| (plain_name(&unit.name).to_owned(), unit.kind, unit.file.clone()));
+    matching.pair_by_key(|unit| (unit.name.clone(), unit.kind, unit.file.clone()));
+    matching.pair_by_key(|unit| (unit.name.clone(), unit.kind, String::new()));
+    matching.pair_by_contents();
+    matching.pair_by_key(|unit| (plain_name(&unit.name).to_owned(), unit.kind, unit.file.clone()));
     matching.pairs.sort_unstable_by_key(|&(_, new)| new);
     matching.pairs
 }
@@ -43,21 +43,21 @@ pub(super) fn units(old: &Snapshot, new: &Snapshot) -> Vec<(usize, usize)> {
 struct UnitMatching<'s> {
     old: &'s [UnitSnapshot],
     new: &'s [UnitSnapshot],
-    old_free: Vec<bool>,
-    new_free: Vec<bool>,
+    old_unmatched: Vec<bool>,
+    new_unmatched: Vec<bool>,
     pairs: Vec<(usize, usize)>,
 }
 
 impl UnitMatching<'_> {
     fn pair(&mut self, old: usize, new: usize) {
-        self.old_free[old] = false;
-        self.new_free[new] = false;
+        self.old_unmatched[old] = false;
+        self.new_unmatched[new] = false;
         self.pairs.push((old, new));
     }
 
     /// Pairs old and new program units that have equal keys, in order. A key is used only if both versions have the
     /// same number of units with that key.
-    fn by_key(&mut self, key: impl Fn(&UnitSnapshot) -> (String, UnitKind, String)) {
+    fn pair_by_key(&mut self, key: impl Fn(&UnitSnapshot) -> (String, UnitKind, String)) {
         let by_key = |units: &[UnitSnapshot], free: &[bool]| {
             let mut by_key: FxHashMap<_, Vec<usize>> = FxHashMap::default();
             for (index, unit) in units.iter().enumerate().filter(|(index, _)| free[*index]) {
@@ -65,8 +65,8 @@ impl UnitMatching<'_> {
             }
             by_key
         };
-        let old_by_key = by_key(self.old, &self.old_free);
-        let new_by_key = by_key(self.new, &self.new_free);
+        let old_by_key = by_key(self.old, &self.old_unmatched);
+        let new_by_key = by_key(self.new, &self.new_unmatched);
         for (key, old_indices) in old_by_key {
             let Some(new_indices) = new_by_key.get(&key).filter(|new_indices| new_indices.len() == old_indices.len())
             else {
@@ -78,9 +78,9 @@ impl UnitMatching<'_> {
 
     /// Pairs the program units that were renamed, which are recognised by sharing most of their statements. The most
     /// similar units are paired first.
-    fn by_contents(&mut self) {
+    fn pair_by_contents(&mut self) {
         let mut units_by_hash: FxHashMap<u64, Vec<usize>> = FxHashMap::default();
-        for (index, unit) in self.new.iter().enumerate().filter(|(index, _)| self.new_free[*index]) {
+        for (index, unit) in self.new.iter().enumerate().filter(|(index, _)| self.new_unmatched[*index]) {
             for statement in unit.statements.iter().filter(|statement| !statement.uses.is_empty()) {
                 let units = units_by_hash.entry(statement.hash).or_default();
                 if units.last() != Some(&index) {
@@ -98,7 +98,7 @@ impl UnitMatching<'_> {
             old == new || !(new_names.contains(old) || old_names.contains(new))
         };
         let mut candidates = Vec::new();
-        for (old, unit) in self.old.iter().enumerate().filter(|(index, _)| self.old_free[*index]) {
+        for (old, unit) in self.old.iter().enumerate().filter(|(index, _)| self.old_unmatched[*index]) {
             let mut shared: FxHashMap<usize, usize> = FxHashMap::default();
             for statement in unit.statements.iter().filter(|statement| !statement.uses.is_empty()) {
                 // A statement that occurs in many units does not help to distinguish them.
@@ -109,7 +109,9 @@ impl UnitMatching<'_> {
                 |unit: &UnitSnapshot| unit.statements.iter().filter(|statement| !statement.uses.is_empty()).count();
             for (new, count) in shared.into_iter().filter(|(new, _)| self.new[*new].kind == unit.kind) {
                 let share = count as f64 / size(unit).max(size(&self.new[new])) as f64;
-                if share >= LEAST_SHARED && may_be_renamed(unit, &self.new[new]) && has_arrays_of(unit, &self.new[new])
+                if share >= MIN_SHARED_FRACTION
+                    && may_be_renamed(unit, &self.new[new])
+                    && shares_most_arrays(unit, &self.new[new])
                 {
                     candidates.push((share, old, new));
                 }
@@ -117,7 +119,7 @@ impl UnitMatching<'_> {
         }
         candidates.sort_by(|left, right| right.0.total_cmp(&left.0).then((left.1, left.2).cmp(&(right.1, right.2))));
         for (_, old, new) in candidates {
-            if self.old_free[old] && self.new_free[new] {
+            if self.old_unmatched[old] && self.new_unmatched[new] {
                 self.pair(old, new);
             }
         }
@@ -126,9 +128,9 @@ impl UnitMatching<'_> {
 
 /// Returns whether at least half of the array names in each of two units also occur in the other unit. This test is
 /// needed because a short unit shares its statements with many unrelated units.
-fn has_arrays_of(old: &UnitSnapshot, new: &UnitSnapshot) -> bool {
+fn shares_most_arrays(old: &UnitSnapshot, new: &UnitSnapshot) -> bool {
     let names = |unit: &UnitSnapshot| -> FxHashSet<String> {
-        unit.arrays.iter().map(|declared| own_name(&declared.array).to_owned()).collect()
+        unit.arrays.iter().map(|declared| unqualified_name(&declared.array).to_owned()).collect()
     };
     let (old, new) = (names(old), names(new));
     2 * old.intersection(&new).count() >= old.len().max(new.len())
@@ -142,10 +144,10 @@ struct StatementMatching<'s> {
     /// correctly.
     tokens: (&'s [u64], &'s [u64]),
     /// The new name of each array that was renamed.
-    names: &'s FxHashMap<String, String>,
+    renamings: &'s FxHashMap<String, String>,
     pairs: Vec<(usize, usize)>,
-    old_left: Vec<usize>,
-    new_left: Vec<usize>,
+    old_unmatched: Vec<usize>,
+    new_unmatched: Vec<usize>,
 }
 
 /// The key by which statements are aligned. Each level matches statements that the previous level left unmatched. The
@@ -161,20 +163,28 @@ enum AlignmentLevel {
 /// Returns the indices of the matching statements of two units as (old, new), in the order of the new statements. The
 /// tokens are statement hashes, which are equal if every array use was updated correctly. `names` lists the renamed
 /// arrays.
-pub(super) fn statements(
+pub(super) fn match_statements(
     (old, old_tokens): (&[StatementSnapshot], &[u64]),
     (new, new_tokens): (&[StatementSnapshot], &[u64]),
     names: &FxHashMap<String, String>,
 ) -> Vec<(usize, usize)> {
     let tokens = (old_tokens, new_tokens);
     let (pairs, old_left, new_left) = (Vec::new(), Vec::new(), Vec::new());
-    let mut matching = StatementMatching { old, new, tokens, names, pairs, old_left, new_left };
+    let mut matching = StatementMatching {
+        old,
+        new,
+        tokens,
+        renamings: names,
+        pairs,
+        old_unmatched: old_left,
+        new_unmatched: new_left,
+    };
     matching.align(AlignmentLevel::Token, 0..old.len(), 0..new.len());
-    matching.pair_left(|statement, _| statement.hash);
-    matching.pair_left(|statement, names| {
-        let arrays: Vec<&str> = statement.uses.iter().map(|array_use| own_name(&array_use.array)).collect();
+    matching.pair_unmatched(|statement, _| statement.hash);
+    matching.pair_unmatched(|statement, names| {
+        let arrays: Vec<&str> = statement.uses.iter().map(|array_use| unqualified_name(&array_use.array)).collect();
         let loops: Vec<&Arc<str>> = statement.loops.iter().map(|enclosing_loop| &enclosing_loop.variable).collect();
-        (renamed(&statement.head, names), arrays.join(","), loops)
+        (renamed_text(&statement.head, names), arrays.join(","), loops)
     });
     matching.pairs.sort_unstable_by_key(|&(_, new)| new);
     matching.pairs
@@ -192,11 +202,11 @@ impl<'s> StatementMatching<'s> {
             let key = |index: usize| match level {
                 AlignmentLevel::Token => tokens[index],
                 AlignmentLevel::Text => statements[index].hash,
-                AlignmentLevel::Head => fnv1a(renamed(&statements[index].head, names).as_bytes()) as u64,
+                AlignmentLevel::Head => fnv1a(renamed_text(&statements[index].head, names).as_bytes()) as u64,
             };
             range.clone().map(key).collect::<Vec<u64>>()
         };
-        let old = keys(self.old, self.tokens.0, &old_range, self.names);
+        let old = keys(self.old, self.tokens.0, &old_range, self.renamings);
         let new = keys(self.new, self.tokens.1, &new_range, &no_names);
         let algorithm = if level == AlignmentLevel::Head { Algorithm::Myers } else { Algorithm::Patience };
         for op in differences(algorithm, &old, &new) {
@@ -208,8 +218,8 @@ impl<'s> StatementMatching<'s> {
                         // A loop is identified by its variable, that is by its text.
                         let is_loop = !(self.old[old].loops.is_empty() && self.new[new].loops.is_empty());
                         if level == AlignmentLevel::Head && is_loop {
-                            self.old_left.push(old);
-                            self.new_left.push(new);
+                            self.old_unmatched.push(old);
+                            self.new_unmatched.push(new);
                         } else {
                             self.pairs.push((old, new));
                         }
@@ -218,33 +228,33 @@ impl<'s> StatementMatching<'s> {
                 (_, AlignmentLevel::Token) => self.align(AlignmentLevel::Text, in_olds, in_news),
                 (_, AlignmentLevel::Text) => self.align(AlignmentLevel::Head, in_olds, in_news),
                 (_, AlignmentLevel::Head) => {
-                    self.old_left.extend(in_olds);
-                    self.new_left.extend(in_news);
+                    self.old_unmatched.extend(in_olds);
+                    self.new_unmatched.extend(in_news);
                 }
             }
         }
     }
 
     /// Pairs the old and new statements that are still unmatched and have equal keys, in order.
-    fn pair_left<K: Hash + Eq>(&mut self, key: impl Fn(&'s StatementSnapshot, &FxHashMap<String, String>) -> K) {
+    fn pair_unmatched<K: Hash + Eq>(&mut self, key: impl Fn(&'s StatementSnapshot, &FxHashMap<String, String>) -> K) {
         let mut by_key: FxHashMap<K, VecDeque<usize>> = FxHashMap::default();
-        for &old_index in &self.old_left {
-            by_key.entry(key(&self.old[old_index], self.names)).or_default().push_back(old_index);
+        for &old_index in &self.old_unmatched {
+            by_key.entry(key(&self.old[old_index], self.renamings)).or_default().push_back(old_index);
         }
         let (no_names, before) = (FxHashMap::default(), self.pairs.len());
-        for new in std::mem::take(&mut self.new_left) {
+        for new in std::mem::take(&mut self.new_unmatched) {
             match by_key.get_mut(&key(&self.new[new], &no_names)).and_then(VecDeque::pop_front) {
                 Some(old) => self.pairs.push((old, new)),
-                None => self.new_left.push(new),
+                None => self.new_unmatched.push(new),
             }
         }
         let paired: FxHashSet<usize> = self.pairs[before..].iter().map(|&(old, _)| old).collect();
-        self.old_left.retain(|old_index| !paired.contains(old_index));
+        self.old_unmatched.retain(|old_index| !paired.contains(old_index));
     }
 }
 
 /// Pairs the array uses of two matched statements. The uses of each array are paired in source order.
-pub(super) fn uses(
+pub(super) fn match_uses(
     old: &StatementSnapshot,
     new: &StatementSnapshot,
     new_name: &dyn Fn(&str) -> String,

@@ -6,9 +6,9 @@ use camfort_project::workspace::Driver;
 use camfort_project::workspace::program::Program;
 
 use super::compare::{ProgramComparison, compare};
-use super::findings::{ArrayFindings, changed_footprints, groups};
-use super::fixes::Comments;
-use super::recording::{Guard, Sides};
+use super::findings::{ArrayFindings, changed_footprints, findings_by_array};
+use super::fixes::CommentChecker;
+use super::recording::{Guard, RecordedVersions};
 use super::repair;
 use super::spelling::Speller;
 use camfort_stencil::CheckOptions;
@@ -29,20 +29,34 @@ pub struct GuardOutcome {
 
 /// Compares the old and new versions of a program. `program` is the new version, whose specification comments are
 /// checked with `options`.
-pub fn examine(driver: &Driver, sides: &mut Sides, program: &Program, options: CheckOptions) -> GuardOutcome {
-    let comparison = driver.install(|| compare(&mut sides.before.snapshot, &mut sides.now.snapshot));
-    let mut comments =
-        Comments { driver, program, options }.out_of_date(&sides.project, &sides.now.snapshot, &comparison);
+pub fn compare_versions(
+    driver: &Driver,
+    sides: &mut RecordedVersions,
+    program: &Program,
+    options: CheckOptions,
+) -> GuardOutcome {
+    let comparison = driver.install(|| compare(&mut sides.old.snapshot, &mut sides.new.snapshot));
+    let mut comments = CommentChecker { driver, program, options }.out_of_date_findings(
+        &sides.project,
+        &sides.new.snapshot,
+        &comparison,
+    );
     for mark in comments.iter_mut().flat_map(|finding| &mut finding.marks) {
-        mark.label = sides.speller().sentence(&mark.label, &mark.location);
+        mark.label = sides.speller().respell_sentence(&mark.label, &mark.location);
     }
-    let speller = Speller { now: &sides.now.spellings, before: &sides.before.spellings };
-    let mut groups = groups(&comparison, speller);
-    repair::suggest(driver, &sides.project, &comparison, speller, groups.iter_mut().flat_map(|group| &mut group.uses));
-    let allowances = &mut sides.now.allowances;
-    comments.retain(|finding| !allowances.silence(finding, None));
-    let groups = groups.into_iter().map(|group| group.without(allowances)).collect();
+    let speller = Speller { new: &sides.new.spellings, old: &sides.old.spellings };
+    let mut groups = findings_by_array(&comparison, speller);
+    repair::suggest_replacements(
+        driver,
+        &sides.project,
+        &comparison,
+        speller,
+        groups.iter_mut().flat_map(|group| &mut group.uses),
+    );
+    let allowances = &mut sides.new.allowances;
+    comments.retain(|finding| !allowances.suppress(finding, None));
+    let groups = groups.into_iter().map(|group| group.without_suppressed(allowances)).collect();
     let footprints = changed_footprints(&comparison, speller, allowances);
-    let unused_allowances = allowances.unused(|rule| rule.is_reported_by(Guard::NAME)).collect();
+    let unused_allowances = allowances.unused_findings(|rule| rule.is_reported_by(Guard::NAME)).collect();
     GuardOutcome { comparison, groups, footprints, comments, unused_allowances }
 }

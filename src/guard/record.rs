@@ -16,12 +16,12 @@ use thin_vec::ThinVec;
 use super::affine::{SymbolicSubscript, sum_of};
 use super::collect::UseCollector;
 use super::disambiguate::plain_name;
-use super::snapshot::{ArrayDeclaration, Pool, Provenance, StatementSnapshot, UnitSnapshot, exact};
+use super::snapshot::{ArrayDeclaration, Interner, Provenance, StatementSnapshot, UnitSnapshot, collect_exact};
 use camfort_stencil::infer::Inference;
 
 /// Records the program units of a file. `file` is the name by which the comparison knows the file, and `inference`
 /// contains the file's inferred specifications.
-pub(super) fn units(tree: &Tree, resolved: &Resolved, inference: &Inference, file: &str) -> Vec<UnitSnapshot> {
+pub(super) fn record_units(tree: &Tree, resolved: &Resolved, inference: &Inference, file: &str) -> Vec<UnitSnapshot> {
     let recorder = FileRecorder::new(tree, resolved);
     let empty_snapshot = |(id, unit): (UnitId, &camfort_syntax::Unit)| UnitSnapshot {
         name: tree.unit_path(id),
@@ -44,10 +44,10 @@ pub(super) fn units(tree: &Tree, resolved: &Resolved, inference: &Inference, fil
         let Some(unit) = tree.unit_of[id].and_then(|unit| units.get_mut(unit)) else { continue };
         unit.not_understood += usize::from(matches!(tree.statements[id].kind, StatementKind::Unparsed(_)));
         unit.arrays.extend(recorder.declarations(id));
-        let Some(mut statement) = recorder.statement(id) else { continue };
+        let Some(mut statement) = recorder.record_statement(id) else { continue };
         if let Some(computation) = computation {
             let texts = computation.specifications.iter().map(|specification| specification.text.clone());
-            statement.specifications = exact(texts);
+            statement.specifications = collect_exact(texts);
         }
         Arc::make_mut(&mut unit.statements).push(statement);
     }
@@ -60,7 +60,7 @@ pub(super) fn units(tree: &Tree, resolved: &Resolved, inference: &Inference, fil
 }
 
 /// Returns the paths of a file and of its included files, each with the base offset of its text.
-fn paths(tree: &Tree) -> Vec<(u32, Arc<PathBuf>)> {
+fn paths_by_offset(tree: &Tree) -> Vec<(u32, Arc<PathBuf>)> {
     tree.source.texts.all().iter().map(|text| (text.base, Arc::new(text.path.clone()))).collect()
 }
 
@@ -92,29 +92,37 @@ fn common_blocks(tree: &Tree) -> FxHashMap<(UnitId, Name), String> {
 pub(super) struct FileRecorder<'t> {
     pub tree: &'t Tree,
     pub resolved: &'t Resolved,
-    blocks: FxHashMap<(UnitId, Name), String>,
+    common_blocks: FxHashMap<(UnitId, Name), String>,
     paths: Vec<(u32, Arc<PathBuf>)>,
     /// The interned strings of all array uses in the file.
-    pub texts: Pool<str>,
+    pub texts: Interner<str>,
     /// The interned subscripts and array bounds.
-    pub subscripts: Pool<[SymbolicSubscript]>,
+    pub subscripts: Interner<[SymbolicSubscript]>,
     /// The interned loop bounds.
-    pub bounds: Pool<SymbolicSubscript>,
+    pub bounds: Interner<SymbolicSubscript>,
 }
 
 impl<'t> FileRecorder<'t> {
     pub(super) fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
-        let (texts, subscripts, bounds) = (Pool::default(), Pool::default(), Pool::default());
-        FileRecorder { tree, resolved, blocks: common_blocks(tree), paths: paths(tree), texts, subscripts, bounds }
+        let (texts, subscripts, bounds) = (Interner::default(), Interner::default(), Interner::default());
+        FileRecorder {
+            tree,
+            resolved,
+            common_blocks: common_blocks(tree),
+            paths: paths_by_offset(tree),
+            texts,
+            subscripts,
+            bounds,
+        }
     }
 
     /// Returns whether a statement is part of the definition of a derived type.
-    pub(super) fn is_in_type(&self, id: StatementId) -> bool {
+    pub(super) fn is_in_type_definition(&self, id: StatementId) -> bool {
         matches!(self.resolved.scope_kind(self.resolved.scope_of(id)), ScopeKind::Type(_))
     }
 
     /// Returns the source location of a span.
-    pub(super) fn place(&self, span: Span) -> Provenance {
+    pub(super) fn provenance(&self, span: Span) -> Provenance {
         let (_, start, end) = self.tree.source.texts.locate(span);
         let path_index = self.paths.partition_point(|(base, _)| *base <= span.start).max(1) - 1;
         Provenance { path: Arc::clone(&self.paths[path_index].1), start, end }
@@ -125,10 +133,10 @@ impl<'t> FileRecorder<'t> {
     }
 
     /// Returns the qualified name of the array that a symbol denotes.
-    pub(super) fn array(&self, id: SymbolId) -> String {
+    pub(super) fn array_name(&self, id: SymbolId) -> String {
         let symbol = self.resolved.symbol(id);
         let name = self.text(symbol.name);
-        if symbol.declared.is_none()
+        if symbol.declaration_span.is_none()
             && symbol.use_associated
             && let Some(origin) = self.resolved.origin(self.tree, id)
         {
@@ -139,12 +147,12 @@ impl<'t> FileRecorder<'t> {
         while let Some(current_scope) = scope {
             match self.resolved.scope_kind(current_scope) {
                 ScopeKind::Unit(unit) => {
-                    return match self.blocks.get(&(unit, symbol.name)) {
+                    return match self.common_blocks.get(&(unit, symbol.name)) {
                         Some(block) => format!("/{block}/{name}"),
                         None => format!("{}{block}::{name}", self.declaring_unit(unit, symbol)),
                     };
                 }
-                ScopeKind::Block(construct) => block = format!("::block {}{block}", self.number_of_block(construct)),
+                ScopeKind::Block(construct) => block = format!("::block {}{block}", self.block_number(construct)),
                 ScopeKind::File | ScopeKind::Associate(_) | ScopeKind::Guard(..) | ScopeKind::Type(_) => {}
             }
             scope = self.resolved.parent_scope(current_scope);
@@ -156,7 +164,7 @@ impl<'t> FileRecorder<'t> {
     /// arguments of a separate module procedure are declared in the module (Fortran standard, 15.6.2.5).
     fn declaring_unit(&self, unit: UnitId, symbol: &Symbol) -> String {
         let program_unit = &self.tree.units[unit];
-        if program_unit.kind != UnitKind::ModuleProcedure || symbol.declared.is_some() {
+        if program_unit.kind != UnitKind::ModuleProcedure || symbol.declaration_span.is_some() {
             return self.tree.unit_path(unit);
         }
         let module = program_unit.parent.and_then(|host| {
@@ -170,7 +178,7 @@ impl<'t> FileRecorder<'t> {
     }
 
     /// Returns the number of a BLOCK construct within its unit, from 1.
-    fn number_of_block(&self, construct: ConstructId) -> usize {
+    fn block_number(&self, construct: ConstructId) -> usize {
         let unit = self.tree.constructs[construct].unit;
         let before = &self.tree.constructs[..=construct];
         before.iter().filter(|candidate| candidate.kind == ConstructKind::Block && candidate.unit == unit).count()
@@ -209,10 +217,10 @@ impl<'t> FileRecorder<'t> {
         let bounds: Vec<SymbolicSubscript> = shape
             .dimensions
             .iter()
-            .map(|dimension| SymbolicSubscript::of_dimension(dimension, &|bound| sum_of(bound, names)))
+            .map(|dimension| SymbolicSubscript::from_dimension(dimension, &|bound| sum_of(bound, names)))
             .collect();
-        let bounds = self.subscripts.get(bounds);
-        let provenance = self.place(entity.span);
+        let bounds = self.subscripts.intern(bounds);
+        let provenance = self.provenance(entity.span);
         let scope = self.resolved.scope_of(id);
         if let ScopeKind::Type(construct) = self.resolved.scope_kind(scope) {
             let header = *self.tree.constructs[construct].headers.first()?;
@@ -230,8 +238,8 @@ impl<'t> FileRecorder<'t> {
             let array = format!("{type_name}%{}", self.text(name));
             return Some(ArrayDeclaration {
                 array,
-                type_: self.texts.get(""),
-                kind: self.texts.get(kind),
+                type_: self.texts.intern(""),
+                kind: self.texts.intern(kind),
                 bounds,
                 place: provenance,
             });
@@ -239,12 +247,12 @@ impl<'t> FileRecorder<'t> {
         let symbol_id = self.resolved.symbol_at(id, name)?;
         let symbol = self.resolved.symbol(symbol_id);
         let type_ = symbol.type_.map(|type_| self.type_text(type_)).unwrap_or_default();
-        let (type_, kind) = (self.texts.get(type_), self.texts.get(kind_of(symbol, shape)));
-        Some(ArrayDeclaration { array: self.array(symbol_id), type_, kind, bounds, place: provenance })
+        let (type_, kind) = (self.texts.intern(type_), self.texts.intern(declaration_kind(symbol, shape)));
+        Some(ArrayDeclaration { array: self.array_name(symbol_id), type_, kind, bounds, place: provenance })
     }
 
     /// Returns the number of loops around a statement. The header of a loop is outside that loop.
-    fn depth(&self, id: StatementId) -> u32 {
+    fn loop_depth(&self, id: StatementId) -> u32 {
         let mut depth = 0;
         let mut enclosing_construct = self.tree.construct_of[id];
         while let Some(construct) = enclosing_construct {
@@ -256,28 +264,28 @@ impl<'t> FileRecorder<'t> {
         depth
     }
 
-    fn statement(&self, id: StatementId) -> Option<StatementSnapshot> {
+    fn record_statement(&self, id: StatementId) -> Option<StatementSnapshot> {
         let statement = &self.tree.statements[id];
         let mut collector = UseCollector::new(self, id);
-        collector.statement(&statement.kind);
-        let UseCollector { uses, loops, masked, .. } = collector;
+        collector.collect_statement(&statement.kind);
+        let UseCollector { uses, loops, masked_spans: masked, .. } = collector;
         if uses.is_empty() && loops.is_empty() {
             return None;
         }
-        let text = self.unmasked(id, masked);
+        let text = self.unmasked_text(id, masked);
         Some(StatementSnapshot {
-            head: self.texts.get(head(&statement.kind, &self.tree.names)),
+            head: self.texts.intern(statement_head(&statement.kind, &self.tree.names)),
             hash: fnv1a(&text) as u64,
-            depth: self.depth(id),
-            loops: exact(loops.into_iter()),
-            uses: exact(uses.into_iter()),
+            depth: self.loop_depth(id),
+            loops: collect_exact(loops.into_iter()),
+            uses: collect_exact(uses.into_iter()),
             specifications: ThinVec::new(),
-            place: self.place(statement.span),
+            place: self.provenance(statement.span),
         })
     }
 
     /// Returns the normalised text of a statement without the spans in `masked`.
-    pub(super) fn unmasked(&self, id: StatementId, mut masked: Vec<Span>) -> Vec<u8> {
+    pub(super) fn unmasked_text(&self, id: StatementId, mut masked: Vec<Span>) -> Vec<u8> {
         let source = &self.tree.source;
         let Some(logical) = source.statements.get(id.index()) else { return Vec::new() };
         masked.sort_unstable();
@@ -305,8 +313,8 @@ impl<'t> FileRecorder<'t> {
 }
 
 /// Returns the kind of an array's declaration, such as `explicit shape` or `allocatable`.
-fn kind_of(symbol: &Symbol, shape: &ArraySpec) -> &'static str {
-    if shape.assumed_rank {
+fn declaration_kind(symbol: &Symbol, shape: &ArraySpec) -> &'static str {
+    if shape.is_assumed_rank {
         return "assumed rank";
     }
     match shape.dimensions.last() {
@@ -322,7 +330,7 @@ fn kind_of(symbol: &Symbol, shape: &ArraySpec) -> &'static str {
 
 /// Returns a short description of a statement, such as `b=`, `call step` or `do`.
 #[expect(clippy::wildcard_enum_match_arm, reason = "heads only help to match statements")]
-fn head(kind: &StatementKind, names: &NameTable) -> String {
+fn statement_head(kind: &StatementKind, names: &NameTable) -> String {
     let path = |reference: &Reference| {
         let parts: Vec<&str> = reference.parts.iter().map(|part| names.text(part.name.name)).collect();
         parts.join("%")
@@ -334,9 +342,9 @@ fn head(kind: &StatementKind, names: &NameTable) -> String {
         StatementKind::Allocate { objects, .. } => {
             format!("allocate {}", objects.first().map(path).unwrap_or_default())
         }
-        StatementKind::If { action, .. } => format!("if {}", head(&action.kind, names)),
-        StatementKind::Where { action, .. } => format!("where {}", head(&action.kind, names)),
-        StatementKind::Forall { action, .. } => format!("forall {}", head(&action.kind, names)),
+        StatementKind::If { action, .. } => format!("if {}", statement_head(&action.kind, names)),
+        StatementKind::Where { action, .. } => format!("where {}", statement_head(&action.kind, names)),
+        StatementKind::Forall { action, .. } => format!("forall {}", statement_head(&action.kind, names)),
         StatementKind::Do { .. } | StatementKind::ForallConstruct(_) => "do".to_owned(),
         StatementKind::IfThen(_) => "if".to_owned(),
         StatementKind::ElseIf(..) => "else if".to_owned(),

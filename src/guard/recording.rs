@@ -12,14 +12,14 @@ use camfort_project::workspace::{Coverage, Driver, FileView, OtherFiles, Project
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::affected::{Concern, Words, concerns, keep_concerned};
-use super::branches::{add_configuration, builds};
+use super::affected::{FileWords, Relevance, relevance_of_files, retain_affected_uses};
+use super::branches::{add_configuration, configuration_views};
 use super::footprint;
-use super::record::units;
+use super::record::record_units;
 use super::rules;
 use super::snapshot::{Snapshot, UnitSnapshot};
 use super::spelling::{NameSpelling, ProgramSpellings, Speller, name_spellings};
-use camfort_stencil::computations::{self, FileFunctions};
+use camfort_stencil::computations::{self, FileReadSummaries};
 use camfort_stencil::infer::{self, DraftCache, InferenceOptions, Language};
 use camfort_stencil::summarise;
 
@@ -54,25 +54,25 @@ impl Analysis for Guard {
     const NAME: &'static str = "guard";
     const RULES: &'static [&'static Rule] = rules::ALL;
     type Options = GuardOptions;
-    type Summary = FileFunctions;
+    type Summary = FileReadSummaries;
     type Outcome = RecordedFile;
 
     fn new(options: GuardOptions) -> Self {
         Guard { options, drafts: DraftCache::default() }
     }
 
-    fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileFunctions>) -> FileFunctions {
+    fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
         summarise(view, summaries)
     }
 
-    fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileFunctions>) -> RecordedFile {
+    fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> RecordedFile {
         let (tree, names) = (view.tree(), view.names());
         let computations = computations::loop_computations(tree, names, self.options.paper, &context.summaries);
         let language = Language { paper: true, fixed: false };
         let options = InferenceOptions { language, ..InferenceOptions::default() };
         let inference = infer::infer(tree, &computations, options, &self.drafts);
         RecordedFile {
-            units: units(tree, names, &inference, &paths::text(view.path())),
+            units: record_units(tree, names, &inference, &paths::text(view.path())),
             spellings: name_spellings(tree),
             allowances: Allowances::read(&tree.source, self.options.rules),
         }
@@ -80,10 +80,10 @@ impl Analysis for Guard {
 
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> RecordedFile) -> RecordedFile {
         let mut merged = analyse(view);
-        for configuration in builds(view)[1..].iter().map(analyse) {
+        for configuration in configuration_views(view)[1..].iter().map(analyse) {
             add_configuration(&mut merged.units, configuration.units);
             merged.spellings.extend(configuration.spellings);
-            merged.allowances.join(configuration.allowances);
+            merged.allowances.merge(configuration.allowances);
         }
         merged
     }
@@ -91,7 +91,7 @@ impl Analysis for Guard {
 
 /// The snapshot of one program version, with the errors for any files that could not be recorded.
 #[derive(Debug, Default)]
-pub struct Recorded {
+pub struct RecordedProgram {
     /// The recorded program units.
     pub snapshot: Snapshot,
     /// The letter case of the program's names.
@@ -105,21 +105,21 @@ pub struct Recorded {
 }
 
 /// Both versions of a program, restricted to the parts that the change affects.
-pub struct Sides {
+pub struct RecordedVersions {
     /// The old version.
-    pub before: Recorded,
+    pub old: RecordedProgram,
     /// The new version.
-    pub now: Recorded,
+    pub new: RecordedProgram,
     /// The files of the new version.
     pub project: Project,
     /// The number of files that the change does not affect.
-    pub unchanged: usize,
+    pub unaffected_files: usize,
 }
 
-impl Sides {
+impl RecordedVersions {
     /// Returns a `Speller`, which restores the letter case of names from both program versions.
     pub fn speller(&self) -> Speller<'_> {
-        Speller { now: &self.now.spellings, before: &self.before.spellings }
+        Speller { new: &self.new.spellings, old: &self.old.spellings }
     }
 }
 
@@ -136,19 +136,23 @@ pub struct ProgramRecorder<'r> {
 impl ProgramRecorder<'_> {
     /// Records the given files of a program. Modules that other files define are available during the analysis.
     /// `adapt` edits the units of each file before they are stored.
-    fn files(
+    fn record_files(
         &mut self,
         program: &Program,
         indexed: &[PathBuf],
         files: &[SourceFile],
         adapt: &(impl Fn(&SourceFile, &FileView<'_>, &mut [UnitSnapshot]) + Sync),
-    ) -> (Recorded, Project) {
-        let project =
-            self.driver.project(&program.paths(), indexed, program.options.clone(), OtherFiles::Never, None, || {
-                (self.progress)(1)
-            });
+    ) -> (RecordedProgram, Project) {
+        let project = self.driver.build_project(
+            &program.paths(),
+            indexed,
+            program.options.clone(),
+            OtherFiles::Never,
+            None,
+            || (self.progress)(1),
+        );
         let session: Session<'_, Guard> = Session::new(&project, self.options);
-        let mut recorded = Recorded::default();
+        let mut recorded = RecordedProgram::default();
         let mut all_spellings = Vec::new();
         let record = |file: &SourceFile, view: &FileView<'_>| {
             let mut recorded = session.analyse(view);
@@ -156,7 +160,7 @@ impl ProgramRecorder<'_> {
             adapt(file, view, &mut recorded.units);
             (recorded, Coverage::new(view))
         };
-        self.driver.each_file(
+        self.driver.for_each_file(
             &project,
             files,
             |file| &file.path,
@@ -168,65 +172,65 @@ impl ProgramRecorder<'_> {
                         recorded.coverage.add(&coverage);
                         all_spellings.extend(spellings);
                         recorded.snapshot.units.extend(units);
-                        recorded.allowances.join(allowances);
+                        recorded.allowances.merge(allowances);
                     }
                     Err(failure) => recorded.failures.push(failure.message(&file.path)),
                 }
                 ControlFlow::<()>::Continue(())
             },
         );
-        recorded.snapshot.units.sort_by(|left, right| key(left).cmp(&key(right)));
+        recorded.snapshot.units.sort_by(|left, right| unit_key(left).cmp(&unit_key(right)));
         recorded.spellings = ProgramSpellings::new(all_spellings);
         (recorded, project)
     }
 
     /// Records both versions of the files that the change affects. Each file is visited at most three times.
-    pub fn sides(&mut self, Versions { before, now }: &Versions) -> Sides {
-        let (concern_of, changed_words) = self.concerns(before, now);
-        let concern = |file: &SourceFile| concern_of.get(&file.name).copied().unwrap_or(Concern::Compared);
+    pub fn record_with_base(&mut self, Versions { old: before, new: now }: &Versions) -> RecordedVersions {
+        let (concern_of, changed_words) = self.file_relevance(before, now);
+        let concern = |file: &SourceFile| concern_of.get(&file.name).copied().unwrap_or(Relevance::IncludesChangedFile);
         let adapt = |file: &SourceFile, view: &FileView<'_>, units: &mut [UnitSnapshot]| {
             units.iter_mut().for_each(|unit| unit.bound_dummies = footprint::bound_dummies(unit));
-            if concern(file) == Concern::Mentions {
-                keep_concerned(units, &changed_words);
+            if concern(file) == Relevance::SharesNames {
+                retain_affected_uses(units, &changed_words);
             } else {
-                footprint::record(view, units);
+                footprint::record_footprints(view, units);
             }
         };
         let compared = |program: &Program| -> Vec<SourceFile> {
-            program.files.iter().filter(|file| concern(file) >= Concern::Mentions).cloned().collect()
+            program.files.iter().filter(|file| concern(file) >= Relevance::SharesNames).cloned().collect()
         };
         let indexed = |program: &Program| -> Vec<PathBuf> {
-            program.files.iter().filter(|file| concern(file) > Concern::None).map(|file| file.path.clone()).collect()
+            program.files.iter().filter(|file| concern(file) > Relevance::None).map(|file| file.path.clone()).collect()
         };
-        let (recorded_now, project) = self.files(now, &indexed(now), &compared(now), &adapt);
-        let units_now = by_key(&recorded_now.snapshot);
+        let (recorded_now, project) = self.record_files(now, &indexed(now), &compared(now), &adapt);
+        let units_now = units_by_key(&recorded_now.snapshot);
         let adapt_and_share = |file: &SourceFile, view: &FileView<'_>, units: &mut [UnitSnapshot]| {
             adapt(file, view, units);
             units.iter_mut().for_each(|unit| share_statements(unit, &units_now));
         };
-        let (mut recorded_before, _) = self.files(before, &indexed(before), &compared(before), &adapt_and_share);
+        let (mut recorded_before, _) = self.record_files(before, &indexed(before), &compared(before), &adapt_and_share);
         drop(units_now);
         let incomplete = before.revision.as_ref().and_then(|revision| revision.check_complete().err());
         recorded_before.failures.extend(incomplete.map(|error| error.to_string()));
-        let unchanged = now.files.iter().filter(|file| concern(file) < Concern::Mentions).count();
-        Sides { before: recorded_before, now: recorded_now, project, unchanged }
+        let unchanged = now.files.iter().filter(|file| concern(file) < Relevance::SharesNames).count();
+        RecordedVersions { old: recorded_before, new: recorded_now, project, unaffected_files: unchanged }
     }
 
     /// Returns the amount of analysis that each unchanged file needs, keyed by file name. Also returns the words that
     /// occur in the changed files.
-    fn concerns(&mut self, before: &Program, new_program: &Program) -> (FxHashMap<String, Concern>, Words) {
+    fn file_relevance(&mut self, before: &Program, new_program: &Program) -> (FxHashMap<String, Relevance>, FileWords) {
         let old_by_name: FxHashMap<&String, usize> =
             before.files.iter().enumerate().map(|(index, file)| (&file.name, index)).collect();
         // An unreadable file counts as changed, and is reported when it is recorded.
         let read = |program: &Program, file: &SourceFile| program.options.files.read(&file.path).ok();
-        let words_of = |bytes: Option<Vec<u8>>| bytes.map(|bytes| Words::new(&bytes)).unwrap_or_default();
+        let words_of = |bytes: Option<Vec<u8>>| bytes.map(|bytes| FileWords::new(&bytes)).unwrap_or_default();
         let scan_file = |file: &SourceFile| {
             let bytes = read(new_program, file);
             let old = old_by_name.get(&file.name).map(|&index| &before.files[index]);
             let is_unchanged = old.zip(bytes.as_ref()).is_some_and(|(old, bytes)| before.is_same_file(old, bytes));
             (is_unchanged, words_of(bytes))
         };
-        let scanned_files: Vec<(bool, Words)> = self.driver.map(&new_program.files, scan_file);
+        let scanned_files: Vec<(bool, FileWords)> = self.driver.map(&new_program.files, scan_file);
         (self.progress)(new_program.files.len());
         let (mut unchanged, mut unchanged_words, mut changed_words) = (Vec::new(), Vec::new(), Vec::new());
         for (file, (is_unchanged, words)) in new_program.files.iter().zip(scanned_files) {
@@ -244,11 +248,11 @@ impl ProgramRecorder<'_> {
         changed_words.extend(self.driver.map(&changed_before, |file| words_of(read(before, file))));
         (self.progress)(before.files.len());
         let includes = before.changed_includes(new_program);
-        let all_changed_words = Words::joined(changed_words);
-        let word_concerns = concerns(&all_changed_words, &unchanged_words).into_iter().zip(&unchanged_words);
+        let all_changed_words = FileWords::union(changed_words);
+        let word_concerns = relevance_of_files(&all_changed_words, &unchanged_words).into_iter().zip(&unchanged_words);
         let unchanged_concerns =
-            word_concerns.map(|(concern, words)| match includes.iter().any(|name| words.hold(name)) {
-                true => Concern::Compared,
+            word_concerns.map(|(concern, words)| match includes.iter().any(|name| words.contains(name)) {
+                true => Relevance::IncludesChangedFile,
                 false => concern,
             });
         (unchanged.iter().map(|file| file.name.clone()).zip(unchanged_concerns).collect(), all_changed_words)
@@ -258,18 +262,18 @@ impl ProgramRecorder<'_> {
 /// The key that identifies a unit across versions: its name, kind and file.
 type UnitKey<'u> = (&'u str, UnitKind, &'u str);
 
-fn key(unit: &UnitSnapshot) -> UnitKey<'_> {
+fn unit_key(unit: &UnitSnapshot) -> UnitKey<'_> {
     (&unit.name, unit.kind, &unit.file)
 }
 
-fn by_key(snapshot: &Snapshot) -> FxHashMap<UnitKey<'_>, &UnitSnapshot> {
-    snapshot.units.iter().map(|unit| (key(unit), unit)).collect()
+fn units_by_key(snapshot: &Snapshot) -> FxHashMap<UnitKey<'_>, &UnitSnapshot> {
+    snapshot.units.iter().map(|unit| (unit_key(unit), unit)).collect()
 }
 
 /// Makes the old version of a unit share the statement list of the new version, if the lists are equal. This saves most
 /// of the memory.
 fn share_statements(unit: &mut UnitSnapshot, new_units: &FxHashMap<UnitKey<'_>, &UnitSnapshot>) {
-    if let Some(new_unit) = new_units.get(&key(unit))
+    if let Some(new_unit) = new_units.get(&unit_key(unit))
         && new_unit.statements == unit.statements
     {
         unit.statements = Arc::clone(&new_unit.statements);

@@ -1,56 +1,62 @@
 //! Transforms a stencil specification according to a change of the array's dimensions.
 
-use camfort_math::region::{Budget, Component, IntegerSet, Scheme, Unf};
+use camfort_math::region::{Budget, Component, IntegerSet, Scheme, UnionNormalForm};
 
-use super::layout::Layout;
-use camfort_stencil::spec::{Approximation, Meanings, Specification, SpecificationLine, denote, on_paper, parse};
+use super::layout::LayoutChange;
+use camfort_stencil::spec::{
+    Approximation, RegionEnvironment, Specification, SpecificationLine, denote, parse, to_paper_model,
+};
 
 /// The maximum number of computation steps for comparing two stencil regions.
-pub(super) const STEPS: u64 = 1 << 20;
+pub(super) const MAX_STEPS: u64 = 1 << 20;
 
 /// The stencil specification of one array: whether it has `readOnce`, and either its exact region or its `atLeast` and
 /// `atMost` regions.
 #[derive(Clone, Debug)]
-pub(super) struct Specified {
+pub(super) struct ArraySpecification {
     /// Whether no element is read twice.
     pub read_once: bool,
     /// The exact region, or the `atLeast` and `atMost` regions of the specification.
-    pub regions: Vec<(Approximation, Unf<IntegerSet>)>,
+    pub regions: Vec<(Approximation, UnionNormalForm<IntegerSet>)>,
     /// The text of the specification, without the array names.
     pub text: String,
 }
 
-impl Specified {
+impl ArraySpecification {
     /// Returns whether every term of every region in the specification constrains `dimension`. If so, all reads have a
     /// relative index in that dimension.
     pub(super) fn is_constrained(&self, dimension: usize) -> bool {
         let mut schemes = self.regions.iter().flat_map(|(_, region)| region.schemes());
-        schemes.all(|scheme| scheme.components.get(dimension).is_some_and(|component| !component.is_every()))
+        schemes.all(|scheme| scheme.components.get(dimension).is_some_and(|component| !component.is_unconstrained()))
     }
 }
 
 /// Parses the stencil specifications of the array `name`, which has the given rank.
-pub(super) fn specified(specifications: &[String], name: &str, rank: usize) -> Option<Specified> {
-    let mut combined_specification = Specified { read_once: false, regions: Vec::new(), text: String::new() };
+pub(super) fn parse_array_specification(
+    specifications: &[String],
+    name: &str,
+    rank: usize,
+) -> Option<ArraySpecification> {
+    let mut combined_specification = ArraySpecification { read_once: false, regions: Vec::new(), text: String::new() };
     for text in specifications {
         let Ok(parsed) = parse(text.as_bytes()) else { continue };
         let SpecificationLine::Specification(specification) = parsed.line else { continue };
         if !specification.variables.iter().any(|variable| variable.text.eq_ignore_ascii_case(name)) {
             continue;
         }
-        let meanings = Meanings { regions: &|_| None, constants: &|_| None, usual: &[] };
+        let meanings = RegionEnvironment { regions: &|_| None, constants: &|_| None, default_dimensions: &[] };
         let Ok(meaning) = denote(&specification.region, rank, &meanings) else { continue };
         match combined_specification.regions.is_empty() {
             true => combined_specification.read_once = specification.read_once,
             false => combined_specification.text += " and ",
         }
-        combined_specification.text += &without_names(&specification);
-        combined_specification.regions.push((specification.approximation, on_paper(&meaning.union).to_index()));
+        combined_specification.text += &text_without_names(&specification);
+        combined_specification.regions.push((specification.approximation, to_paper_model(&meaning.union).to_index()));
     }
     (!combined_specification.regions.is_empty()).then_some(combined_specification)
 }
 
-fn without_names(specification: &Specification) -> String {
+fn text_without_names(specification: &Specification) -> String {
     let text = specification.to_string();
     text.split(" :: ").next().unwrap_or_default().to_owned()
 }
@@ -58,8 +64,14 @@ fn without_names(specification: &Specification) -> String {
 /// Returns whether `new` is what `old` becomes when the array's dimensions are rearranged by `layout` and the offsets
 /// are shifted, or `None` if that cannot be decided. `shift[d]` is added to the offsets in dimension `d` of the changed
 /// array. In a dimension that was added, `new` must be `pointed` or unconstrained.
-pub(super) fn follows(old: &Specified, new: &Specified, layout: &Layout, shift: &[i64]) -> Option<bool> {
-    let is_exact = |specification: &Specified| matches!(specification.regions.as_slice(), [(Approximation::Exact, _)]);
+pub(super) fn matches_layout_change(
+    old: &ArraySpecification,
+    new: &ArraySpecification,
+    layout: &LayoutChange,
+    shift: &[i64],
+) -> Option<bool> {
+    let is_exact =
+        |specification: &ArraySpecification| matches!(specification.regions.as_slice(), [(Approximation::Exact, _)]);
     // A bound is the nearest expressible set, which depends on the position of the origin.
     if shift.iter().any(|&shift| shift != 0) && !(is_exact(old) && is_exact(new)) {
         return None;
@@ -75,40 +87,44 @@ pub(super) fn follows(old: &Specified, new: &Specified, layout: &Layout, shift: 
 }
 
 fn is_transformed(
-    before: &Unf<IntegerSet>,
-    new_region: &Unf<IntegerSet>,
-    layout: &Layout,
+    before: &UnionNormalForm<IntegerSet>,
+    new_region: &UnionNormalForm<IntegerSet>,
+    layout: &LayoutChange,
     shift: &[i64],
 ) -> Option<bool> {
     let zero = Component::Within(IntegerSet::single(0));
-    for dimension in layout.added() {
+    for dimension in layout.added_dimensions() {
         let components = new_region.schemes().iter().map(|scheme| scheme.components.get(dimension));
         let components = components.collect::<Option<Vec<_>>>()?;
         let first = *components.first()?;
-        if components.iter().any(|component| *component != first) || !(first.is_every() || *first == zero) {
+        if components.iter().any(|component| *component != first) || !(first.is_unconstrained() || *first == zero) {
             return Some(false);
         }
     }
-    let retained_dimensions = layout.kept();
+    let retained_dimensions = layout.common_dimensions();
     let moves =
         retained_dimensions.iter().map(|&(old, new)| Some((old, *shift.get(new)?))).collect::<Option<Vec<_>>>()?;
-    let expected = in_dimensions(before, &moves)?;
-    let actual = in_dimensions(new_region, &retained_dimensions.iter().map(|&(_, new)| (new, 0)).collect::<Vec<_>>())?;
-    expected.is_same_set(&actual, &mut Budget::new(STEPS)).ok()
+    let expected = project_region(before, &moves)?;
+    let actual = project_region(new_region, &retained_dimensions.iter().map(|&(_, new)| (new, 0)).collect::<Vec<_>>())?;
+    expected.is_same_set(&actual, &mut Budget::new(MAX_STEPS)).ok()
 }
 
 /// Projects a stencil region onto the dimensions in `moves`. Each entry of `moves` is a dimension and the shift of its
 /// offsets, in the order of the result. Returns `None` if the projection is impossible.
-pub(super) fn in_dimensions(region: &Unf<IntegerSet>, moves: &[(usize, i64)]) -> Option<Unf<IntegerSet>> {
+pub(super) fn project_region(
+    region: &UnionNormalForm<IntegerSet>,
+    moves: &[(usize, i64)],
+) -> Option<UnionNormalForm<IntegerSet>> {
     let mut schemes = Vec::new();
     for scheme in region.schemes() {
-        let components = moves.iter().map(|&(dimension, shift)| moved(scheme.components.get(dimension)?, shift));
+        let components =
+            moves.iter().map(|&(dimension, shift)| shifted_component(scheme.components.get(dimension)?, shift));
         schemes.push(Scheme::new(components.collect::<Option<_>>()?));
     }
-    Some(Unf::new(moves.len(), schemes))
+    Some(UnionNormalForm::new(moves.len(), schemes))
 }
 
-fn moved(component: &Component<IntegerSet>, shift: i64) -> Option<Component<IntegerSet>> {
+fn shifted_component(component: &Component<IntegerSet>, shift: i64) -> Option<Component<IntegerSet>> {
     Some(match component {
         Component::Within(set) if shift != 0 => {
             let ranges = set.ranges().iter().map(|(from, to)| (from.saturating_add(shift), to.saturating_add(shift)));

@@ -13,8 +13,8 @@ use camfort_syntax::visit::walk_references;
 use camfort_syntax::{Argument, StatementId, StatementKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::branches::builds;
-use super::collect::end_of;
+use super::branches::configuration_views;
+use super::collect::part_end;
 use super::compare::ProgramComparison;
 use super::rules::STALE_ARRAY_USE;
 use super::spelling::Speller;
@@ -23,9 +23,9 @@ use super::spelling::Speller;
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct NewSubscript {
     /// The position of the subscript in the stale use, from 0.
-    pub from: usize,
+    pub stale_position: usize,
     /// The text in lower case, if the index shifts.
-    pub shifted: Option<String>,
+    pub shifted_text: Option<String>,
 }
 
 /// The subscripts that a stale use needs, or the obstacle to replacing them.
@@ -35,7 +35,7 @@ pub type UseRepair = Result<Vec<NewSubscript>, &'static str>;
 type Replacements = FxHashMap<Location, Result<Suggestion, &'static str>>;
 
 /// Adds a replacement, or a remark that names the obstacle, to each finding whose use has known new subscripts.
-pub(super) fn suggest<'f>(
+pub(super) fn suggest_replacements<'f>(
     driver: &Driver,
     project: &Project,
     comparison: &ProgramComparison,
@@ -44,7 +44,7 @@ pub(super) fn suggest<'f>(
 ) {
     let uses = comparison.arrays.iter().flat_map(|array| &array.uses);
     let repairs: FxHashMap<_, _> = uses
-        .filter_map(|array_use| array_use.repair.as_ref().map(|repair| (array_use.place.location(), repair)))
+        .filter_map(|array_use| array_use.repair.as_ref().map(|repair| (array_use.location.location(), repair)))
         .collect();
     let stale: FxHashSet<&PathBuf> = repairs.keys().map(|location| &location.path).collect();
     let paths: Vec<&PathBuf> = project.paths().iter().filter(|path| stale.contains(path)).collect();
@@ -56,22 +56,24 @@ pub(super) fn suggest<'f>(
     {
         match all_replacements.get(&finding.location).cloned().unwrap_or(Err("the use is in an included file")) {
             Ok(suggestion) => finding.suggestions.push(suggestion),
-            Err(obstacle) => finding.remark(format!("No automatic fix: {obstacle}")),
+            Err(obstacle) => finding.add_remark(format!("No automatic fix: {obstacle}")),
         }
     }
 }
 
 fn replacements(file: &FileView<'_>, repairs: &FxHashMap<Location, &UseRepair>, speller: Speller<'_>) -> Replacements {
     let mut suggestions = Replacements::default();
-    for view in builds(file) {
+    for view in configuration_views(file) {
         let tree = view.tree();
         for (id, statement) in
-            tree.statements.iter_enumerated().filter(|(_, statement)| view.texts().in_root(statement.span))
+            tree.statements.iter_enumerated().filter(|(_, statement)| view.texts().is_in_root(statement.span))
         {
             walk_references(&tree.names, &statement.kind, &mut |reference, _| {
                 for (part, list) in reference.parts.iter().filter_map(|part| Some((part, part.lists.first()?))) {
-                    let location =
-                        Location::from_span(view.texts(), Span::new(reference.parts[0].name.span.start, end_of(part)));
+                    let location = Location::from_span(
+                        view.texts(),
+                        Span::new(reference.parts[0].name.span.start, part_end(part)),
+                    );
                     // An obstacle in any configuration prevails.
                     if let Some(&repair) = repairs.get(&location)
                         && suggestions.get(&location).is_none_or(Result::is_ok)
@@ -102,10 +104,10 @@ fn replacement(
     let location = Location::from_span(view.texts(), Span::new(first.span.start, last.span.end));
     let text = |span| std::str::from_utf8(view.texts().bytes(span)).map_err(|_| "the subscripts are not valid UTF-8");
     let (mut replacement, mut end) = (String::new(), first.span.start);
-    for (slot, NewSubscript { from, shifted }) in old.iter().zip(new) {
+    for (slot, NewSubscript { stale_position: from, shifted_text: shifted }) in old.iter().zip(new) {
         replacement += text(Span::new(end, slot.span.start))?;
         match shifted {
-            Some(index) => replacement += &speller.identity(index, &location),
+            Some(index) => replacement += &speller.respell_name(index, &location),
             None => replacement += text(old[*from].span)?,
         }
         end = slot.span.end;
@@ -122,9 +124,9 @@ fn check_section(
     old: &[Argument],
     new: &[NewSubscript],
 ) -> Result<(), &'static str> {
-    let (tree, kind) = (view.tree(), view.tree().statements[id].kind.executed());
+    let (tree, kind) = (view.tree(), view.tree().statements[id].kind.executed_statement());
     let rank = |expression| view.names().rank(tree, id, expression);
-    let order = new.iter().map(|subscript| subscript.from);
+    let order = new.iter().map(|subscript| subscript.stale_position);
     let spanned = order.clone().filter(|&from| old[from].expression().is_none_or(|index| rank(index) > Some(0)));
     let is_this_section =
         |item: &Argument| old.first().is_some_and(|first_subscript| first_subscript.span == item.span);

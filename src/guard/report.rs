@@ -2,34 +2,34 @@
 
 use rustc_hash::FxHashMap;
 
-use super::layout::Layout;
+use super::layout::LayoutChange;
 use super::repair::UseRepair;
-use super::snapshot::{ArrayDeclaration, ArrayUse, Provenance, list};
+use super::snapshot::{ArrayDeclaration, ArrayUse, Provenance, subscripts_text};
 
 /// The possible verdicts on an array use, the most suspicious first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum UseClass {
     /// The use changed in a way that the change of the array's dimensions does not explain.
-    DiffersOtherwise,
+    UnexplainedChange,
     /// The use is stale: it is unchanged but should have changed.
-    StillOld,
+    Stale,
     /// The use is an argument that no longer matches its dummy argument.
-    Argument,
+    ArgumentMismatch,
     /// The use cannot be compared.
     NotCompared,
     /// The use was updated correctly.
-    Follows,
+    UpToDate,
 }
 
 impl UseClass {
     /// Returns the name of the verdict in JSON output.
     pub fn name(self) -> &'static str {
         match self {
-            UseClass::DiffersOtherwise => "differs-otherwise",
-            UseClass::StillOld => "still-old",
-            UseClass::Argument => "argument",
+            UseClass::UnexplainedChange => "differs-otherwise",
+            UseClass::Stale => "still-old",
+            UseClass::ArgumentMismatch => "argument",
             UseClass::NotCompared => "not-compared",
-            UseClass::Follows => "follows",
+            UseClass::UpToDate => "follows",
         }
     }
 }
@@ -42,31 +42,31 @@ pub struct ComparedUse {
     /// The unit that contains the use.
     pub unit: String,
     /// The message that explains the verdict. It is empty if the use was updated correctly.
-    pub why: String,
+    pub message: String,
     /// Additional remarks.
     pub notes: Vec<String>,
     /// The location of the use.
-    pub place: Provenance,
+    pub location: Provenance,
     /// The wrong subscripts, each with a label that gives the expected subscript.
-    pub subscripts: Vec<(Provenance, String)>,
+    pub wrong_subscripts: Vec<(Provenance, String)>,
     /// The location of the statement.
-    pub statement: Provenance,
+    pub statement_location: Provenance,
     /// The repair of a stale use, if all its new subscripts are known.
     pub repair: Option<UseRepair>,
 }
 
 impl ComparedUse {
     /// Creates the report for a declaration that should have been updated but was not.
-    pub(super) fn of_declaration(declared: &ArrayDeclaration, unit: &str, reason: String) -> Self {
+    pub(super) fn for_declaration(declared: &ArrayDeclaration, unit: &str, reason: String) -> Self {
         ComparedUse {
-            class: UseClass::StillOld,
+            class: UseClass::Stale,
             unit: unit.to_owned(),
-            why: reason,
+            message: reason,
             notes: Vec::new(),
-            place: declared.place.clone(),
-            subscripts: Vec::new(),
+            location: declared.place.clone(),
+            wrong_subscripts: Vec::new(),
             repair: None,
-            statement: declared.place.clone(),
+            statement_location: declared.place.clone(),
         }
     }
 }
@@ -75,11 +75,11 @@ impl ComparedUse {
 #[derive(Clone, Debug)]
 pub struct ChangedAllocation {
     /// The old bounds: `(m,n)`.
-    pub before: String,
+    pub old_bounds: String,
     /// The new bounds.
-    pub now: String,
+    pub new_bounds: String,
     /// The location of the array in the ALLOCATE statement.
-    pub place: Provenance,
+    pub location: Provenance,
 }
 
 /// The result of the comparison for one array.
@@ -88,17 +88,17 @@ pub struct ArrayReport {
     /// The current name of the array.
     pub array: String,
     /// The old declaration.
-    pub before: Option<ArrayDeclaration>,
+    pub old_declaration: Option<ArrayDeclaration>,
     /// The new declaration.
-    pub now: Option<ArrayDeclaration>,
+    pub new_declaration: Option<ArrayDeclaration>,
     /// The ALLOCATE statement that changed the layout, if the declaration has no bounds.
     pub allocation: Option<ChangedAllocation>,
     /// The change of the array's dimensions.
-    pub layout: Layout,
+    pub layout: LayoutChange,
     /// The array's uses in the new program, sorted by verdict and then by location.
     pub uses: Vec<ComparedUse>,
     /// The number of uses in statements that were removed.
-    pub gone: usize,
+    pub removed_uses: usize,
 }
 
 impl ArrayReport {
@@ -115,27 +115,27 @@ impl ArrayReport {
 
     /// Returns whether the uses of the array have to change.
     pub fn is_changed(&self) -> bool {
-        !self.layout.is_same()
+        !self.layout.is_identity()
     }
 
     /// Returns the report for the array of a use. If there is no report yet, creates one that records no change.
-    pub(super) fn of_use<'a>(
+    pub(super) fn for_use<'a>(
         arrays: &'a mut FxHashMap<String, ArrayReport>,
         array_use: &ArrayUse,
     ) -> &'a mut ArrayReport {
-        arrays.entry(array_use.array.to_string()).or_insert_with(|| ArrayReport::unknown(&array_use.array))
+        arrays.entry(array_use.array.to_string()).or_insert_with(|| ArrayReport::undeclared(&array_use.array))
     }
 
     /// Creates the report for an array whose declaration is unknown.
-    pub(super) fn unknown(array: &str) -> ArrayReport {
+    pub(super) fn undeclared(array: &str) -> ArrayReport {
         ArrayReport {
             array: array.to_owned(),
-            before: None,
-            now: None,
+            old_declaration: None,
+            new_declaration: None,
             allocation: None,
-            layout: Layout::same(0),
+            layout: LayoutChange::identity(0),
             uses: Vec::new(),
-            gone: 0,
+            removed_uses: 0,
         }
     }
 
@@ -143,11 +143,11 @@ impl ArrayReport {
     pub(super) fn is_reported(&self) -> bool {
         let declared = |declaration: &Option<ArrayDeclaration>| {
             declaration.as_ref().map(|declaration| {
-                (list(Some(&declaration.bounds)), declaration.kind.clone(), declaration.type_.clone())
+                (subscripts_text(Some(&declaration.bounds)), declaration.kind.clone(), declaration.type_.clone())
             })
         };
         self.is_changed()
-            || declared(&self.before) != declared(&self.now)
+            || declared(&self.old_declaration) != declared(&self.new_declaration)
             || self.uses.iter().any(|array_use| array_use.class < UseClass::NotCompared)
     }
 }

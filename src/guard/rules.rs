@@ -43,7 +43,7 @@ macro_rules! step {
 }
 
 /// The old version of the example loop.
-const BEFORE: &str = step!("temp(nx,ny)", "temp(i,j) - temp(i-1,j)");
+const OLD_LOOP: &str = step!("temp(nx,ny)", "temp(i,j) - temp(i-1,j)");
 
 /// Builds the source of an example caller and callee, given the shapes of the actual and the dummy argument.
 macro_rules! call {
@@ -70,8 +70,8 @@ macro_rules! call {
 }
 
 /// The example loop after a third dimension was added to the declaration and to all uses.
-const FOLLOWED: Example =
-    Example::Versions { before: BEFORE, now: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i-1,j,1)") };
+const UPDATED_LOOP: Example =
+    Example::Versions { before: OLD_LOOP, after: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i-1,j,1)") };
 
 /// The rule G001, `layout-changed`.
 pub static LAYOUT_CHANGED: Rule = Rule {
@@ -84,8 +84,8 @@ kind of its declaration. The findings about the array's uses follow this note. O
 by their extents. If several extents are equal, the pairing that fits most uses of the array is chosen.
 
 **Why it matters.** Every use of the array must be updated to the new layout. The note itself is not a fault.",
-    bad_example: FOLLOWED,
-    good_example: Example::Versions { before: BEFORE, now: BEFORE },
+    bad_example: UPDATED_LOOP,
+    good_example: Example::Versions { before: OLD_LOOP, after: OLD_LOOP },
     commands: &["guard"],
     ..Rule::DEFAULT
 };
@@ -105,8 +105,8 @@ but they do not catch swapped dimensions or shifted bounds.
 
 **Options.** `--fix --fix-code` moves and shifts the subscripts. It does not add a subscript, and it leaves a use
 unchanged if the order of its elements may matter.",
-    bad_example: Example::Versions { before: BEFORE, now: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i-1,j)") },
-    good_example: FOLLOWED,
+    bad_example: Example::Versions { before: OLD_LOOP, after: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i-1,j)") },
+    good_example: UPDATED_LOOP,
     commands: &["guard"],
     ..Rule::DEFAULT
 };
@@ -123,8 +123,8 @@ reads or writes a different element.
 
 **Why it matters.** In a refactoring, this is a mistake that changes the results. If the change is intended, make it
 in a separate commit.",
-    bad_example: Example::Versions { before: BEFORE, now: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i+1,j,1)") },
-    good_example: FOLLOWED,
+    bad_example: Example::Versions { before: OLD_LOOP, after: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i+1,j,1)") },
+    good_example: UPDATED_LOOP,
     commands: &["guard"],
     ..Rule::DEFAULT
 };
@@ -142,9 +142,9 @@ matters.
 **Why it matters.** The use may depend on the old layout, so review it by hand.",
     bad_example: Example::Versions {
         before: step!("temp(nx,ny)", "temp(i,j) - temp(i-1,j)", "", "  write (*,*) temp\n"),
-        now: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i-1,j,1)", "", "  write (*,*) temp\n"),
+        after: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i-1,j,1)", "", "  write (*,*) temp\n"),
     },
-    good_example: FOLLOWED,
+    good_example: UPDATED_LOOP,
     commands: &["guard"],
     ..Rule::DEFAULT
 };
@@ -160,8 +160,8 @@ pub static USE_FOLLOWS: Rule = Rule {
 **Why it matters.** This is not a fault. The list shows which uses were verified.
 
 **Options.** These notes are shown only with `--verbose`.",
-    bad_example: FOLLOWED,
-    good_example: Example::Versions { before: BEFORE, now: BEFORE },
+    bad_example: UPDATED_LOOP,
+    good_example: Example::Versions { before: OLD_LOOP, after: OLD_LOOP },
     commands: &["guard"],
     ..Rule::DEFAULT
 };
@@ -179,11 +179,11 @@ Only one of the two changed its layout, or they changed in different ways.
 detect this.",
     bad_example: Example::Versions {
         before: call!("(nx,ny)", "(nx,ny)", "(1,1)"),
-        now: call!("(nx,ny,nz)", "(nx,ny)", "(1,1)"),
+        after: call!("(nx,ny,nz)", "(nx,ny)", "(1,1)"),
     },
     good_example: Example::Versions {
         before: call!("(nx,ny)", "(nx,ny)", "(1,1)"),
-        now: call!("(nx,ny,nz)", "(nx,ny,nz)", "(1,1,1)"),
+        after: call!("(nx,ny,nz)", "(nx,ny,nz)", "(1,1,1)"),
     },
     commands: &["guard"],
     ..Rule::DEFAULT
@@ -211,7 +211,7 @@ edited.",
             "      != stencil readOnce, backward(depth=1, dim=1)*pointed(dim=2) :: temp\n",
             ""
         ),
-        now: step!(
+        after: step!(
             "temp(ny,nx)",
             "temp(j,i) - temp(j,i-1)",
             "      != stencil readOnce, backward(depth=1, dim=1)*pointed(dim=2) :: temp\n",
@@ -225,7 +225,7 @@ edited.",
             "      != stencil readOnce, backward(depth=1, dim=1)*pointed(dim=2) :: temp\n",
             ""
         ),
-        now: step!(
+        after: step!(
             "temp(ny,nx)",
             "temp(j,i) - temp(j,i-1)",
             "      != stencil readOnce, pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: temp\n",
@@ -261,8 +261,8 @@ array in its place. Reads through scalars count. Signs, weights and the values o
 
 **Options.** This note is shown by default. On a refactoring branch, make it an error in the configuration. The base
 must be a revision or a directory.",
-    bad_example: Example::Versions { before: BEFORE, now: step!("temp(nx,ny)", "temp(i,j) - temp(i,j-1)") },
-    good_example: Example::Versions { before: BEFORE, now: sections!(":") },
+    bad_example: Example::Versions { before: OLD_LOOP, after: step!("temp(nx,ny)", "temp(i,j) - temp(i,j-1)") },
+    good_example: Example::Versions { before: OLD_LOOP, after: sections!(":") },
     commands: &["guard"],
     ..Rule::DEFAULT
 };
@@ -281,6 +281,6 @@ misses a row, or overwrites a boundary.
 
 **Options.** This note is shown by default. On a refactoring branch, make it an error in the configuration. The base
 must be a revision or a directory.",
-    bad_example: Example::Versions { before: BEFORE, now: sections!("1:nx") },
+    bad_example: Example::Versions { before: OLD_LOOP, after: sections!("1:nx") },
     ..READS_CHANGED
 };

@@ -1,7 +1,7 @@
 //! Checks that the schema in `docs` matches the record types.
 
 use super::findings::{ArrayRecord, UseRecord};
-use camfort_diagnostics::documented::{assert_made_from, schema_of};
+use camfort_diagnostics::documented::{assert_up_to_date, schema_of};
 use camfort_diagnostics::render::json::{FindingRecord, VERSION};
 use camfort_stencil::check::WitnessRecord;
 use schemars::JsonSchema;
@@ -31,5 +31,5 @@ struct GuardFinding<'d> {
 
 #[test]
 fn the_documented_schema_is_that_of_the_records() {
-    assert_made_from("schemas/guard.schema.json", &schema_of::<GuardDocument<'_>>());
+    assert_up_to_date("schemas/guard.schema.json", &schema_of::<GuardDocument<'_>>());
 }

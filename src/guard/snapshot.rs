@@ -132,17 +132,17 @@ pub struct ArrayUse {
 }
 
 /// An interner that stores each value once.
-pub(super) struct Pool<T: ?Sized>(RefCell<FxHashSet<Arc<T>>>);
+pub(super) struct Interner<T: ?Sized>(RefCell<FxHashSet<Arc<T>>>);
 
-impl<T: ?Sized> Default for Pool<T> {
+impl<T: ?Sized> Default for Interner<T> {
     fn default() -> Self {
-        Pool(RefCell::default())
+        Interner(RefCell::default())
     }
 }
 
-impl<T: ?Sized + Hash + Eq> Pool<T> {
+impl<T: ?Sized + Hash + Eq> Interner<T> {
     /// Returns the shared copy of a value.
-    pub(super) fn get<V: Borrow<T> + Into<Arc<T>>>(&self, value: V) -> Arc<T> {
+    pub(super) fn intern<V: Borrow<T> + Into<Arc<T>>>(&self, value: V) -> Arc<T> {
         let mut pool = self.0.borrow_mut();
         if let Some(shared) = pool.get(value.borrow()) {
             return Arc::clone(shared);
@@ -155,7 +155,7 @@ impl<T: ?Sized + Hash + Eq> Pool<T> {
 
 /// Collects items into a vector without spare capacity. This saves memory, because a snapshot has many lists and none
 /// of them grows.
-pub(super) fn exact<T>(items: impl ExactSizeIterator<Item = T>) -> ThinVec<T> {
+pub(super) fn collect_exact<T>(items: impl ExactSizeIterator<Item = T>) -> ThinVec<T> {
     let mut list = ThinVec::with_capacity(items.len());
     list.extend(items);
     list
@@ -186,21 +186,21 @@ pub enum UseKind {
     /// The array is assigned the result of RESHAPE. The subscripts of the use are the requested shape.
     Reshape,
     /// The array is named in an unparsed statement.
-    NotUnderstood,
+    Unparsed,
 }
 
 /// Returns the last part of an array's qualified name: `temp` for `heat::temp`.
-pub fn own_name(array: &str) -> &str {
+pub fn unqualified_name(array: &str) -> &str {
     array.rsplit(['%', '/', ':']).next().unwrap_or(array)
 }
 
 /// Returns the first part of a qualified name, which is the outermost unit.
-pub fn top_name(name: &str) -> &str {
+pub fn outermost_name(name: &str) -> &str {
     name.split("::").next().unwrap_or(name)
 }
 
 /// Formats subscripts in parentheses, or returns an empty string for `None`.
-pub fn list(subscripts: Option<&[SymbolicSubscript]>) -> String {
+pub fn subscripts_text(subscripts: Option<&[SymbolicSubscript]>) -> String {
     let Some(subscripts) = subscripts else { return String::new() };
     let texts: Vec<String> = subscripts.iter().map(SymbolicSubscript::to_string).collect();
     format!("({})", texts.join(","))
@@ -209,6 +209,6 @@ pub fn list(subscripts: Option<&[SymbolicSubscript]>) -> String {
 impl ArrayUse {
     /// Returns the text of the reference for messages, such as `temp(i,j)`.
     pub fn text(&self) -> String {
-        format!("{}{}", self.name, list(self.subscripts.as_deref()))
+        format!("{}{}", self.name, subscripts_text(self.subscripts.as_deref()))
     }
 }

@@ -19,7 +19,7 @@ use rustc_hash::FxHashMap;
 pub struct NameSpelling {
     text: Box<str>,
     path: Arc<PathBuf>,
-    from: LineColumn,
+    start: LineColumn,
 }
 
 /// Returns the first spelling of each name in a file and in each included file, and every later change of spelling.
@@ -28,14 +28,14 @@ pub(super) fn name_spellings(tree: &Tree) -> Vec<NameSpelling> {
         tree,
         statement: StatementId::new(0),
         paths: FxHashMap::default(),
-        latest: FxHashMap::default(),
-        found: Vec::new(),
+        latest_spellings: FxHashMap::default(),
+        spellings: Vec::new(),
     };
     for (id, statement) in tree.statements.iter_enumerated() {
         collector.statement = id;
         collector.action(statement);
     }
-    collector.found
+    collector.spellings
 }
 
 struct SpellingCollector<'t> {
@@ -45,21 +45,25 @@ struct SpellingCollector<'t> {
     /// The path of each source text, keyed by its base offset.
     paths: FxHashMap<u32, Arc<PathBuf>>,
     /// The latest spelling of each name, keyed by the base offset of the source text and the name.
-    latest: FxHashMap<(u32, Name), &'t [u8]>,
-    found: Vec<NameSpelling>,
+    latest_spellings: FxHashMap<(u32, Name), &'t [u8]>,
+    spellings: Vec<NameSpelling>,
 }
 
 impl<'t> Visitor<'t> for SpellingCollector<'t> {
     fn name(&mut self, identifier @ Identifier { name, span }: Identifier, _: Access) {
         let texts = &self.tree.source.texts;
         let (file, spelling) = (texts.text_at(span.start), texts.bytes(span));
-        if self.latest.get(&(file.base, name)) == Some(&spelling) {
+        if self.latest_spellings.get(&(file.base, name)) == Some(&spelling) {
             return;
         }
         if let Some(text) = self.tree.written_name(self.statement, identifier) {
-            self.latest.insert((file.base, name), spelling);
+            self.latest_spellings.insert((file.base, name), spelling);
             let path = self.paths.entry(file.base).or_insert_with(|| Arc::new(file.path.clone()));
-            self.found.push(NameSpelling { text: text.into(), path: Arc::clone(path), from: texts.locate(span).1 });
+            self.spellings.push(NameSpelling {
+                text: text.into(),
+                path: Arc::clone(path),
+                start: texts.locate(span).1,
+            });
         }
     }
 
@@ -83,7 +87,7 @@ impl<'t> StatementVisitor<'t> for SpellingCollector<'t> {
     }
 
     /// Does nothing, because the names in an unparsed statement are unknown.
-    fn not_understood(&mut self) {}
+    fn unparsed_statement(&mut self) {}
 }
 
 /// The letter case of all names in a program, sorted by name and location.
@@ -95,7 +99,7 @@ impl ProgramSpellings {
     pub fn new(mut spellings: Vec<NameSpelling>) -> Self {
         spellings.sort_by(|left, right| {
             caseless_order(&left.text, &right.text)
-                .then_with(|| (&left.path, left.from).cmp(&(&right.path, right.from)))
+                .then_with(|| (&left.path, left.start).cmp(&(&right.path, right.start)))
         });
         spellings.dedup();
         spellings.shrink_to_fit();
@@ -108,7 +112,7 @@ impl ProgramSpellings {
         let rest = &self.0[self.0.partition_point(|spelling| caseless_order(&spelling.text, name).is_lt())..];
         let spellings = &rest[..rest.partition_point(|spelling| spelling.text.eq_ignore_ascii_case(name))];
         let (above, below) = spellings.split_at(
-            spellings.partition_point(|spelling| (&*spelling.path, spelling.from) < (&location.path, location.end)),
+            spellings.partition_point(|spelling| (&*spelling.path, spelling.start) < (&location.path, location.end)),
         );
         let in_file = above.last().into_iter().chain(below.first()).find(|spelling| *spelling.path == location.path);
         in_file.or(spellings.first()).map(|spelling| &*spelling.text)
@@ -124,21 +128,21 @@ fn caseless_order(left: &str, right: &str) -> Ordering {
 #[derive(Clone, Copy)]
 pub struct Speller<'s> {
     /// The spellings of the new version.
-    pub now: &'s ProgramSpellings,
+    pub new: &'s ProgramSpellings,
     /// The spellings of the old version, for names that were removed.
-    pub before: &'s ProgramSpellings,
+    pub old: &'s ProgramSpellings,
 }
 
 impl Speller<'_> {
     /// Restores the letter case of the names inside the quotes and parentheses of a sentence, using the spellings
     /// nearest to a location.
-    pub fn sentence(self, sentence: &str, location: &Location) -> String {
-        respelt(sentence, |name| self.now.nearest(name, location).or_else(|| self.before.nearest(name, location)))
+    pub fn respell_sentence(self, sentence: &str, location: &Location) -> String {
+        respelt(sentence, |name| self.new.nearest(name, location).or_else(|| self.old.nearest(name, location)))
     }
 
     /// Restores the letter case of a qualified name such as `module::name`.
-    pub fn identity(self, identity: &str, location: &Location) -> String {
-        self.sentence(&format!("'{identity}'"), location).trim_matches('\'').to_owned()
+    pub fn respell_name(self, identity: &str, location: &Location) -> String {
+        self.respell_sentence(&format!("'{identity}'"), location).trim_matches('\'').to_owned()
     }
 }
 

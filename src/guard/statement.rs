@@ -7,20 +7,20 @@ use camfort_syntax::intrinsics::{self, ResultShape};
 use rustc_hash::FxHashMap;
 use thin_vec::ThinVec;
 
-use super::affine::{SymbolicSubscript, TextualSum, is_over};
+use super::affine::{SymbolicSubscript, TextualSum, is_offset_from};
 use super::calls::ProceduresByName;
 use super::changes::ChangedArrays;
-use super::layout::Layout;
+use super::layout::LayoutChange;
 use super::matching;
-use super::region::{self, Specified};
+use super::region::{self, ArraySpecification};
 use super::report::{ArrayReport, ComparedUse, UseClass};
 use super::snapshot::{ArrayUse, LoopBounds, StatementSnapshot, UnitSnapshot, UseKind};
-use super::verdict::{self, LoopChange, Pair, UseVerdict};
+use super::verdict::{self, LoopChange, UsePair, UseVerdict};
 
 pub(super) struct UnitLoops<'s> {
     unit: &'s UnitSnapshot,
     /// For each statement, the index of the statement that opens its innermost enclosing loop.
-    around: Vec<Option<usize>>,
+    innermost_loops: Vec<Option<usize>>,
 }
 
 impl<'s> UnitLoops<'s> {
@@ -35,12 +35,12 @@ impl<'s> UnitLoops<'s> {
             enclosing_loop
         });
         let enclosing_loops = enclosing_loops.collect();
-        UnitLoops { unit, around: enclosing_loops }
+        UnitLoops { unit, innermost_loops: enclosing_loops }
     }
 
     /// Returns the loops that enclose a statement and the loops that the statement opens, outermost first.
-    fn around(&self, position: usize) -> Vec<&'s LoopBounds> {
-        let groups = std::iter::successors(Some(position), |&position| self.around[position])
+    fn enclosing_loops(&self, position: usize) -> Vec<&'s LoopBounds> {
+        let groups = std::iter::successors(Some(position), |&position| self.innermost_loops[position])
             .map(|position| &self.unit.statements[position].loops);
         let groups: Vec<&ThinVec<LoopBounds>> = groups.collect();
         groups.into_iter().rev().flatten().collect()
@@ -53,9 +53,9 @@ pub(super) struct ComparedStatement<'a, 's> {
     pub calls: &'a ProceduresByName<'a, 's>,
     pub unit: &'s UnitSnapshot,
     /// The index of the statement in its unit.
-    pub at: usize,
+    pub index: usize,
     /// The old version of the statement's unit, and the statement's index in that unit.
-    pub before: Option<(&'s UnitSnapshot, usize)>,
+    pub old_version: Option<(&'s UnitSnapshot, usize)>,
     /// The loops in the old and in the new version of the statement's unit.
     pub loops: (&'a UnitLoops<'s>, &'a UnitLoops<'s>),
 }
@@ -63,27 +63,27 @@ pub(super) struct ComparedStatement<'a, 's> {
 /// The context that all array uses of one statement share.
 struct UseContext<'a> {
     /// The loops around the old statement.
-    old: &'a [&'a LoopBounds],
+    old_loops: &'a [&'a LoopBounds],
     /// The loops around the new statement.
-    new: &'a [&'a LoopBounds],
+    new_loops: &'a [&'a LoopBounds],
     /// The change from the old enclosing loops to the new enclosing loops.
-    change: &'a LoopChange,
+    loop_change: &'a LoopChange,
     /// The changed arrays that appear in the subscripts of the new statement.
-    in_subscripts: &'a [&'a str],
+    arrays_in_subscripts: &'a [&'a str],
 }
 
 impl<'s> ComparedStatement<'_, 's> {
     fn statement(&self) -> &'s StatementSnapshot {
-        &self.unit.statements[self.at]
+        &self.unit.statements[self.index]
     }
 
     /// Classifies every array use in the statement. A use of an unchanged array is reported only if the use differs
     /// from its old version. Returns the arrays whose specification changed unexpectedly.
-    pub(super) fn into_arrays(self, arrays: &mut FxHashMap<String, ArrayReport>) -> Vec<Suspicion> {
+    pub(super) fn classify_uses(self, arrays: &mut FxHashMap<String, ArrayReport>) -> Vec<SuspectArray> {
         let mut verdicts = self.verdicts();
-        let suspicions = self.by_regions(&mut verdicts);
+        let suspicions = self.compare_specifications(&mut verdicts);
         for (array_use, outcome) in self.statement().uses.iter().zip(verdicts) {
-            let UseVerdict { class, why: reason, subscripts, repair, .. } = outcome;
+            let UseVerdict { class, message: reason, wrong_subscripts: subscripts, repair, .. } = outcome;
             let is_changed = self.changes.is_changed(&array_use.array);
             if !is_changed && class >= UseClass::NotCompared {
                 continue;
@@ -92,18 +92,18 @@ impl<'s> ComparedStatement<'_, 's> {
                 .into_iter()
                 .filter_map(|(dimension, label)| Some((array_use.places.get(dimension)?.clone(), label)));
             let blamed_subscripts = blamed_subscripts.collect();
-            let repair = repair.map(|subscripts| self.obstacle(array_use).map_or(Ok(subscripts), Err));
-            ArrayReport::of_use(arrays, array_use).uses.push(ComparedUse {
-                subscripts: blamed_subscripts,
+            let repair = repair.map(|subscripts| self.repair_obstacle(array_use).map_or(Ok(subscripts), Err));
+            ArrayReport::for_use(arrays, array_use).uses.push(ComparedUse {
+                wrong_subscripts: blamed_subscripts,
                 repair,
-                ..self.compared(array_use, class, reason)
+                ..self.compared_use(array_use, class, reason)
             });
         }
         suspicions
     }
 
     /// Returns the reason why new subscripts may not restore the meaning of a stale use.
-    fn obstacle(&self, array_use: &ArrayUse) -> Option<&'static str> {
+    fn repair_obstacle(&self, array_use: &ArrayUse) -> Option<&'static str> {
         let layout = self.changes.layout(&array_use.array, 0);
         let is_by_storage = matches!(array_use.role, UseKind::Equivalence | UseKind::Reshape)
             || self.calls.may_start_sequence(self.unit, array_use);
@@ -111,7 +111,7 @@ impl<'s> ComparedStatement<'_, 's> {
             Some("the bounds alone do not determine the new layout")
         } else if layout.moves_dimensions() && is_by_storage {
             Some("the use may depend on the order of the elements in memory")
-        } else if layout.shifts_indices() && self.changes.is_shift_inquired {
+        } else if layout.shifts_indices() && self.changes.has_shifted_bound_inquiry {
             Some("the index may come from LBOUND or UBOUND, which have shifted too")
         } else if self.may_be_adapted(&layout) {
             Some("the statement or a loop around it was edited too")
@@ -121,107 +121,126 @@ impl<'s> ComparedStatement<'_, 's> {
     }
 
     /// Returns whether an edit to the statement or its loops may already account for a new layout.
-    fn may_be_adapted(&self, layout: &Layout) -> bool {
-        let Some((old_unit, old_position)) = self.before else { return true };
-        let (old, new) = (self.loops.0.around(old_position), self.loops.1.around(self.at));
-        let LoopChange { names, shift } = LoopChange::between(&old, &new);
+    fn may_be_adapted(&self, layout: &LayoutChange) -> bool {
+        let Some((old_unit, old_position)) = self.old_version else { return true };
+        let (old, new) = (self.loops.0.enclosing_loops(old_position), self.loops.1.enclosing_loops(self.index));
+        let LoopChange { renamings: names, shift } = LoopChange::between(&old, &new);
         old_unit.statements[old_position].hash != self.statement().hash
             || !names.is_empty()
             || !shift.is_empty()
             || layout.shifts_indices() && new.iter().any(|new_loop| !old.contains(new_loop))
     }
 
-    fn compared(&self, array_use: &ArrayUse, class: UseClass, reason: String) -> ComparedUse {
+    fn compared_use(&self, array_use: &ArrayUse, class: UseClass, reason: String) -> ComparedUse {
         ComparedUse {
             class,
             unit: self.unit.name.clone(),
-            why: reason,
+            message: reason,
             notes: Vec::new(),
-            place: array_use.place.clone(),
-            subscripts: Vec::new(),
+            location: array_use.place.clone(),
+            wrong_subscripts: Vec::new(),
             repair: None,
-            statement: self.statement().place.clone(),
+            statement_location: self.statement().place.clone(),
         }
     }
 
     fn verdicts(&self) -> Vec<UseVerdict> {
         let statement = self.statement();
-        let Some((old_unit, old_position)) = self.before else {
-            return statement.uses.iter().map(|array_use| self.verdict_on_new(array_use)).collect();
+        let Some((old_unit, old_position)) = self.old_version else {
+            return statement.uses.iter().map(|array_use| self.new_use_verdict(array_use)).collect();
         };
         let old = &old_unit.statements[old_position];
-        let (old_loops, new_loops) = (self.loops.0.around(old_position), self.loops.1.around(self.at));
+        let (old_loops, new_loops) =
+            (self.loops.0.enclosing_loops(old_position), self.loops.1.enclosing_loops(self.index));
         let loops = LoopChange::between(&old_loops, &new_loops);
-        let pairs: FxHashMap<usize, usize> = matching::uses(old, statement, &|array| self.changes.names.current(array))
-            .into_iter()
-            .map(|(old, new)| (new, old))
-            .collect();
+        let pairs: FxHashMap<usize, usize> =
+            matching::match_uses(old, statement, &|array| self.changes.renamings.current_name(array))
+                .into_iter()
+                .map(|(old, new)| (new, old))
+                .collect();
         let is_in_subscript =
             |array_use: &&ArrayUse| array_use.role == UseKind::Index && self.changes.is_changed(&array_use.array);
         let in_subscripts: Vec<&str> =
             statement.uses.iter().filter(is_in_subscript).map(|array_use| &*array_use.name).collect();
-        let context = UseContext { old: &old_loops, new: &new_loops, change: &loops, in_subscripts: &in_subscripts };
+        let context = UseContext {
+            old_loops: &old_loops,
+            new_loops: &new_loops,
+            loop_change: &loops,
+            arrays_in_subscripts: &in_subscripts,
+        };
         let verdict_for = |(index, array_use): (usize, &'s ArrayUse)| match pairs.get(&index) {
-            None => self.verdict_on_new(array_use),
+            None => self.new_use_verdict(array_use),
             Some(&before) => self.verdict(&old.uses[before], array_use, &context),
         };
         let mut verdicts: Vec<UseVerdict> = statement.uses.iter().enumerate().map(verdict_for).collect();
-        self.conformity(old, &pairs, &mut verdicts);
+        self.check_conformity(old, &pairs, &mut verdicts);
         verdicts
     }
 
     fn verdict(&self, old: &'s ArrayUse, new: &'s ArrayUse, context: &UseContext<'_>) -> UseVerdict {
         if let (UseKind::Argument(..), Some(reported)) =
-            (&new.role, self.calls.verdict(self.unit, self.before.map(|(unit, _)| unit), old, new))
+            (&new.role, self.calls.verdict(self.unit, self.old_version.map(|(unit, _)| unit), old, new))
         {
             return reported;
         }
         if old.subscripts.is_none() && new.subscripts.is_none() && !matches!(new.role, UseKind::Inquiry(..)) {
-            return self.whole(new);
+            return self.whole_array_verdict(new);
         }
         let layout = self.changes.layout(&new.array, new.subscripts.as_ref().map_or(0, |subscripts| subscripts.len()));
         let (empty_before, empty_now) = (Vec::new(), Vec::new());
         let bounds = self.changes.bounds.get(&*new.array);
         let (before, new_bounds) =
             bounds.map_or((&empty_before, &empty_now), |(before, new_bounds)| (before, new_bounds));
-        let (loops, in_subscripts) = (context.change, context.in_subscripts);
-        let pair = Pair { old, new, layout: &layout, bounds: (before, new_bounds), loops, in_subscripts };
+        let (loops, in_subscripts) = (context.loop_change, context.arrays_in_subscripts);
+        let pair = UsePair {
+            old,
+            new,
+            layout: &layout,
+            bounds: (before, new_bounds),
+            loop_change: loops,
+            arrays_in_subscripts: in_subscripts,
+        };
         let mut outcome = pair.verdict();
         if let (Some(old_subscripts), Some(new_subscripts)) = (&old.subscripts, &new.subscripts) {
             let may_be_rewritten = |dimension: &usize| match layout
-                .from
+                .old_dimensions
                 .get(*dimension)
                 .copied()
                 .flatten()
                 .and_then(|from| old_subscripts.get(from))
             {
                 Some(old_subscript) => {
-                    !is_plain(old_subscript, context.old) || !is_plain(&new_subscripts[*dimension], context.new)
+                    !is_simple_subscript(old_subscript, context.old_loops)
+                        || !is_simple_subscript(&new_subscripts[*dimension], context.new_loops)
                 }
                 None => false,
             };
-            outcome.may_be_rewritten = !outcome.subscripts.is_empty()
-                && outcome.subscripts.iter().all(|(dimension, _)| may_be_rewritten(dimension));
+            outcome.may_be_rewritten = !outcome.wrong_subscripts.is_empty()
+                && outcome.wrong_subscripts.iter().all(|(dimension, _)| may_be_rewritten(dimension));
         }
         // A section such as `a(:,:,k)` may have the right subscripts, and yet its elements in another order.
-        let is_transposed = || self.run(old, new).is_some_and(|shape| !shape.now.iter().flatten().is_sorted());
-        if outcome.class == UseClass::Follows && is_transposed() && !self.calls.is_for_changed(self.unit, new) {
-            return self.whole(new);
+        let is_transposed =
+            || self.elementwise_shape(old, new).is_some_and(|shape| !shape.old_positions.iter().flatten().is_sorted());
+        if outcome.class == UseClass::UpToDate
+            && is_transposed()
+            && !self.calls.is_passed_to_changed_dummy(self.unit, new)
+        {
+            return self.whole_array_verdict(new);
         }
-        let is_passed_on = matches!(new.role, UseKind::Argument(..)) && outcome.class == UseClass::Follows;
+        let is_passed_on = matches!(new.role, UseKind::Argument(..)) && outcome.class == UseClass::UpToDate;
         // An element or section that is passed by sequence association also passes the following elements.
-        match is_passed_on && self.calls.is_row(self.unit, new) {
-            true => self.passed_on(new),
+        match is_passed_on && self.calls.is_sequence_associated(self.unit, new) {
+            true => self.unchecked_argument_verdict(new),
             false => outcome,
         }
     }
 
     /// Classifies a use that has no old counterpart.
-    fn verdict_on_new(&self, array_use: &ArrayUse) -> UseVerdict {
+    fn new_use_verdict(&self, array_use: &ArrayUse) -> UseVerdict {
         let layout = self.changes.layout(&array_use.array, 0);
         match &array_use.subscripts {
             Some(subscripts) if self.changes.is_changed(&array_use.array) && subscripts.len() != layout.rank() => {
-                UseVerdict::new(UseClass::StillOld, verdict::wrong_number(array_use, subscripts.len(), &layout))
+                UseVerdict::new(UseClass::Stale, verdict::rank_mismatch_message(array_use, subscripts.len(), &layout))
             }
             _ => UseVerdict::new(
                 UseClass::NotCompared,
@@ -231,11 +250,11 @@ impl<'s> ComparedStatement<'_, 's> {
     }
 
     /// Classifies a reference to a whole array, if the old version of the statement also referred to the whole array.
-    fn whole(&self, new: &ArrayUse) -> UseVerdict {
+    fn whole_array_verdict(&self, new: &ArrayUse) -> UseVerdict {
         let layout = self.changes.layout(&new.array, 0);
-        let is_grown = layout.grown.iter().any(|&growth| growth != 0);
+        let is_grown = layout.growth.iter().any(|&growth| growth != 0);
         if !self.changes.is_changed(&new.array) || !(layout.moves_dimensions() || is_grown) {
-            return UseVerdict::follows();
+            return UseVerdict::up_to_date();
         }
         let name = &new.name;
         let reason = match &new.role {
@@ -245,19 +264,19 @@ impl<'s> ComparedStatement<'_, 's> {
             UseKind::Data => {
                 format!("Whole-array initialisation of '{name}' now fills a different number or order of elements")
             }
-            UseKind::Argument(..) => return self.passed_on(new),
-            UseKind::NotUnderstood => format!("This statement mentions '{name}' but could not be parsed"),
-            _ => return UseVerdict::follows(),
+            UseKind::Argument(..) => return self.unchecked_argument_verdict(new),
+            UseKind::Unparsed => format!("This statement mentions '{name}' but could not be parsed"),
+            _ => return UseVerdict::up_to_date(),
         };
         UseVerdict::new(UseClass::NotCompared, reason)
     }
 
     /// Classifies an actual argument that cannot be compared with its dummy argument, because the dummy argument is
     /// unknown or sequence association is used.
-    fn passed_on(&self, new: &ArrayUse) -> UseVerdict {
-        let UseKind::Argument(procedure, _) = &new.role else { return UseVerdict::follows() };
-        if self.calls.is_indifferent(procedure) || !self.changes.layout(&new.array, 0).moves_dimensions() {
-            return UseVerdict::follows();
+    fn unchecked_argument_verdict(&self, new: &ArrayUse) -> UseVerdict {
+        let UseKind::Argument(procedure, _) = &new.role else { return UseVerdict::up_to_date() };
+        if self.calls.is_layout_independent(procedure) || !self.changes.layout(&new.array, 0).moves_dimensions() {
+            return UseVerdict::up_to_date();
         }
         let name = match intrinsics::procedure(procedure) {
             Some(_) => procedure.to_uppercase(),
@@ -269,7 +288,12 @@ impl<'s> ComparedStatement<'_, 's> {
 
     /// Checks that the operands of an array expression still conform in each dimension. For example, `a = b` no longer
     /// conforms if the dimensions of `a` were swapped but those of `b` were not.
-    fn conformity(&self, old: &'s StatementSnapshot, pairs: &FxHashMap<usize, usize>, verdicts: &mut [UseVerdict]) {
+    fn check_conformity(
+        &self,
+        old: &'s StatementSnapshot,
+        pairs: &FxHashMap<usize, usize>,
+        verdicts: &mut [UseVerdict],
+    ) {
         let uses = &self.statement().uses;
         let is_elementwise = |array_use: &ArrayUse| match array_use.role {
             UseKind::Read | UseKind::Write => true,
@@ -283,30 +307,33 @@ impl<'s> ComparedStatement<'_, 's> {
         let elementwise = |index: &usize| is_elementwise(&uses[*index]) && pairs.contains_key(index);
         let runs: Vec<(usize, ElementwiseShape)> = (0..uses.len())
             .filter(elementwise)
-            .filter_map(|index| Some((index, self.run(&old.uses[pairs[&index]], &uses[index])?)))
-            .filter(|(_, run)| run.before > 0)
+            .filter_map(|index| Some((index, self.elementwise_shape(&old.uses[pairs[&index]], &uses[index])?)))
+            .filter(|(_, run)| run.old_rank > 0)
             .collect();
         let Some((first, expected)) = runs.first() else { return };
         // Skip operands whose ranks already differed, as they do with a vector subscript.
-        for (index, run) in runs.iter().filter(|(_, run)| run.before == expected.before && *run != *expected) {
+        for (index, run) in runs.iter().filter(|(_, run)| run.old_rank == expected.old_rank && *run != *expected) {
             // Blame the operand that changed, unless it already has a worse verdict.
             let changed = if self.changes.is_changed(&uses[*index].array) { *index } else { *first };
             if verdicts[changed].class >= UseClass::NotCompared {
-                let mismatch =
-                    if run.now == expected.now { "extents no longer match" } else { "dimensions no longer correspond" };
+                let mismatch = if run.old_positions == expected.old_positions {
+                    "extents no longer match"
+                } else {
+                    "dimensions no longer correspond"
+                };
                 let reason = format!(
                     "'{}' and '{}' are combined element by element, but their {mismatch}",
                     uses[*first].text(),
                     uses[*index].text()
                 );
-                verdicts[changed] = UseVerdict::new(UseClass::StillOld, reason);
+                verdicts[changed] = UseVerdict::new(UseClass::Stale, reason);
             }
         }
     }
 
     /// Returns the change in the dimensions that a section or whole-array reference spans. For example, `a(:,j,:)`
     /// spans dimensions 1 and 3.
-    fn run(&self, old: &ArrayUse, new: &ArrayUse) -> Option<ElementwiseShape> {
+    fn elementwise_shape(&self, old: &ArrayUse, new: &ArrayUse) -> Option<ElementwiseShape> {
         let rank = new
             .subscripts
             .as_ref()
@@ -325,24 +352,24 @@ impl<'s> ComparedStatement<'_, 's> {
             Some(subscripts) => matches!(subscripts.get(dimension), Some(SymbolicSubscript::Section(None, None, None))),
         };
         let growth_in = |dimension: usize| {
-            layout.grown.get(dimension).copied().filter(|_| is_whole_dimension(dimension)).unwrap_or(0)
+            layout.growth.get(dimension).copied().filter(|_| is_whole_dimension(dimension)).unwrap_or(0)
         };
         let growths = runs(new, rank).into_iter().map(growth_in).collect();
         let old_positions = runs(new, rank).into_iter().map(|dimension| {
-            let old_dimension = layout.from.get(dimension).copied().flatten()?;
+            let old_dimension = layout.old_dimensions.get(dimension).copied().flatten()?;
             before.iter().position(|&dimension| dimension == old_dimension)
         });
-        Some(ElementwiseShape { now: old_positions.collect(), grown: growths, before: before.len() })
+        Some(ElementwiseShape { old_positions: old_positions.collect(), growth: growths, old_rank: before.len() })
     }
 
     /// Compares the old and new stencil specifications of the statement. The comparison determines the verdict for
     /// subscripts that were rewritten, and may reveal a change where the subscripts look right.
-    fn by_regions(&self, verdicts: &mut [UseVerdict]) -> Vec<Suspicion> {
+    fn compare_specifications(&self, verdicts: &mut [UseVerdict]) -> Vec<SuspectArray> {
         let mut suspicions = Vec::new();
-        let Some((old_unit, old_position)) = self.before else { return suspicions };
+        let Some((old_unit, old_position)) = self.old_version else { return suspicions };
         let (old, new) = (&old_unit.statements[old_position], self.statement());
         let left = new.uses.iter().zip(&*verdicts).find(|(array_use, _)| array_use.role == UseKind::Write);
-        let left_follows = left.is_none_or(|(_, verdict)| verdict.class == UseClass::Follows);
+        let left_follows = left.is_none_or(|(_, verdict)| verdict.class == UseClass::UpToDate);
         let all_follow = verdicts.iter().all(|verdict| verdict.class >= UseClass::NotCompared);
         let mut arrays: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
         for (index, array_use) in new.uses.iter().enumerate().filter(|(_, array_use)| array_use.role != UseKind::Write)
@@ -350,22 +377,24 @@ impl<'s> ComparedStatement<'_, 's> {
             arrays.entry(&*array_use.array).or_default().push(index);
         }
         for (array, uses) in arrays {
-            let Some((before, new_specification, layout, shift)) = self.specified(old, new, array, &uses) else {
+            let Some((before, new_specification, layout, shift)) = self.specification_pair(old, new, array, &uses)
+            else {
                 continue;
             };
-            match region::follows(&before, &new_specification, &layout, &shift) {
+            match region::matches_layout_change(&before, &new_specification, &layout, &shift) {
                 Some(true) if left_follows => {
                     for index in uses {
                         // An absolute index leaves no trace in a specification.
                         let is_relative =
                             |(dimension, _): &(usize, String)| new_specification.is_constrained(*dimension);
-                        if verdicts[index].may_be_rewritten && verdicts[index].subscripts.iter().all(is_relative) {
-                            verdicts[index] = UseVerdict::follows();
+                        if verdicts[index].may_be_rewritten && verdicts[index].wrong_subscripts.iter().all(is_relative)
+                        {
+                            verdicts[index] = UseVerdict::up_to_date();
                         }
                     }
                 }
                 Some(false) if all_follow => {
-                    suspicions.push(self.suspicion(&new.uses[uses[0]], &before, &new_specification, &layout));
+                    suspicions.push(self.suspect_array(&new.uses[uses[0]], &before, &new_specification, &layout));
                 }
                 _ => {}
             }
@@ -376,27 +405,27 @@ impl<'s> ComparedStatement<'_, 's> {
     /// Builds the report for a stencil specification that changed more than the array's new dimensions explain. The
     /// report blames the uses whose index in a new dimension differs from most uses in the unit, or else the whole
     /// statement.
-    fn suspicion(
+    fn suspect_array(
         &self,
         array_use: &ArrayUse,
-        before: &Specified,
-        new_specification: &Specified,
-        layout: &Layout,
-    ) -> Suspicion {
+        before: &ArraySpecification,
+        new_specification: &ArraySpecification,
+        layout: &LayoutChange,
+    ) -> SuspectArray {
         let notes = vec![
             format!("old specification: '{}'", before.text),
             format!("new specification: '{}'", new_specification.text),
         ];
         let mut reported: Vec<ComparedUse> = Vec::new();
-        for (outlier, dimension) in self.odd_ones(&array_use.array, layout) {
+        for (outlier, dimension) in self.outlier_uses(&array_use.array, layout) {
             let name = outlier.text();
             let reason = format!("'{name}' differs from most other uses in the new dimension {}", dimension + 1);
             let subscripts =
                 Vec::from_iter(outlier.places.get(dimension).map(|subscript| (subscript.clone(), String::new())));
             reported.push(ComparedUse {
                 notes: notes.clone(),
-                subscripts,
-                ..self.compared(outlier, UseClass::DiffersOtherwise, reason)
+                wrong_subscripts: subscripts,
+                ..self.compared_use(outlier, UseClass::UnexplainedChange, reason)
             });
         }
         if reported.is_empty() {
@@ -404,14 +433,14 @@ impl<'s> ComparedStatement<'_, 's> {
                 "Each use of '{}' matches the new layout, but together they read a different stencil",
                 array_use.name
             );
-            reported.push(ComparedUse { notes, ..self.compared(array_use, UseClass::DiffersOtherwise, reason) });
+            reported.push(ComparedUse { notes, ..self.compared_use(array_use, UseClass::UnexplainedChange, reason) });
         }
-        Suspicion { used: array_use.clone(), unit: self.unit.name.clone(), reported }
+        SuspectArray { array_use: array_use.clone(), unit: self.unit.name.clone(), reported_uses: reported }
     }
 
     /// Returns the uses of an array in this unit whose index in a new dimension differs by a constant from the most
     /// common index there, such as `k+1` among many `k`.
-    fn odd_ones(&self, array: &str, layout: &Layout) -> Vec<(&'s ArrayUse, usize)> {
+    fn outlier_uses(&self, array: &str, layout: &LayoutChange) -> Vec<(&'s ArrayUse, usize)> {
         let uses = || {
             self.unit
                 .statements
@@ -420,7 +449,7 @@ impl<'s> ComparedStatement<'_, 's> {
                 .filter(|array_use| *array_use.array == *array)
         };
         let mut outliers = Vec::new();
-        for dimension in layout.added() {
+        for dimension in layout.added_dimensions() {
             let index = |array_use: &'s ArrayUse| match array_use.subscripts.as_ref()?.get(dimension)? {
                 SymbolicSubscript::Index(index) if index.as_constant().is_none() => Some(index),
                 _ => None,
@@ -438,13 +467,13 @@ impl<'s> ComparedStatement<'_, 's> {
 
     /// Returns the old and new specification of an array in this statement, and the shift of its indices relative to
     /// the left side of the assignment.
-    fn specified(
+    fn specification_pair(
         &self,
         old: &StatementSnapshot,
         new: &StatementSnapshot,
         array: &str,
         uses: &[usize],
-    ) -> Option<(Specified, Specified, Layout, Vec<i64>)> {
+    ) -> Option<(ArraySpecification, ArraySpecification, LayoutChange, Vec<i64>)> {
         let first_use = &new.uses[*uses.first()?];
         let rank = first_use.subscripts.as_ref()?.len();
         let layout = self.changes.layout(array, rank);
@@ -454,10 +483,10 @@ impl<'s> ComparedStatement<'_, 's> {
         let old_name = old
             .uses
             .iter()
-            .find(|old_use| self.changes.names.current(&old_use.array) == array)
+            .find(|old_use| self.changes.renamings.current_name(&old_use.array) == array)
             .map(|old_use| &old_use.name)?;
-        let before = region::specified(&old.specifications, old_name, layout.old_rank)?;
-        let new_specification = region::specified(&new.specifications, &first_use.name, rank)?;
+        let before = region::parse_array_specification(&old.specifications, old_name, layout.old_rank)?;
+        let new_specification = region::parse_array_specification(&new.specifications, &first_use.name, rank)?;
         let left = new.uses.iter().find(|array_use| array_use.role == UseKind::Write);
         let shift_of_left = |index: &TextualSum| {
             let left = left?;
@@ -481,33 +510,33 @@ impl<'s> ComparedStatement<'_, 's> {
 struct ElementwiseShape {
     /// For each dimension that the new reference spans, the position of that dimension among the dimensions that the
     /// old reference spanned.
-    now: Vec<Option<usize>>,
+    old_positions: Vec<Option<usize>>,
     /// The number of elements that each dimension gained.
-    grown: Vec<i64>,
+    growth: Vec<i64>,
     /// The number of dimensions that the old use spanned.
-    before: usize,
+    old_rank: usize,
 }
 
 /// An array whose stencil specification changed more than its new dimensions explain, although the subscripts are up to
 /// date.
-pub(super) struct Suspicion {
-    used: ArrayUse,
+pub(super) struct SuspectArray {
+    array_use: ArrayUse,
     unit: String,
-    reported: Vec<ComparedUse>,
+    reported_uses: Vec<ComparedUse>,
 }
 
-impl Suspicion {
+impl SuspectArray {
     /// Reports the array, unless the same unit already has a suspicious use of the array that may be the cause.
     pub(super) fn report(self, arrays: &mut FxHashMap<String, ArrayReport>) {
-        let array = ArrayReport::of_use(arrays, &self.used);
+        let array = ArrayReport::for_use(arrays, &self.array_use);
         let is_suspicious =
             |array_use: &ComparedUse| array_use.class < UseClass::NotCompared && array_use.unit == self.unit;
         if array.uses.iter().any(is_suspicious) {
             return;
         }
-        for reported in self.reported {
-            let location = reported.place.location();
-            array.uses.retain(|array_use| array_use.place.location() != location);
+        for reported in self.reported_uses {
+            let location = reported.location.location();
+            array.uses.retain(|array_use| array_use.location.location() != location);
             array.uses.push(reported);
         }
     }
@@ -515,10 +544,11 @@ impl Suspicion {
 
 /// Returns whether a subscript is a constant, or a loop variable with an optional offset. The text of such a subscript
 /// determines which element is accessed.
-fn is_plain(index: &SymbolicSubscript, loops: &[&LoopBounds]) -> bool {
+fn is_simple_subscript(index: &SymbolicSubscript, loops: &[&LoopBounds]) -> bool {
     match index {
         SymbolicSubscript::Index(index) => {
-            index.as_constant().is_some() || loops.iter().any(|enclosing_loop| is_over(index, &enclosing_loop.variable))
+            index.as_constant().is_some()
+                || loops.iter().any(|enclosing_loop| is_offset_from(index, &enclosing_loop.variable))
         }
         _ => true,
     }

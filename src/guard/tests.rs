@@ -5,7 +5,7 @@ use std::path::Path;
 use camfort_project::analysis::Session;
 use camfort_project::workspace::{Project, SourceOptions};
 
-use super::affected::{Words, keep_concerned};
+use super::affected::{FileWords, retain_affected_uses};
 use super::{Guard, GuardOptions, ProgramComparison, Snapshot, UseClass};
 
 fn snapshot(files: &[(&str, &str)]) -> Snapshot {
@@ -21,22 +21,26 @@ fn compare(mut before: Snapshot, mut after: Snapshot) -> ProgramComparison {
     super::compare(&mut before, &mut after)
 }
 
-fn compared(before: &str, after: &str) -> ProgramComparison {
+fn compare_sources(before: &str, after: &str) -> ProgramComparison {
     compare(snapshot(&[("a.f90", before)]), snapshot(&[("a.f90", after)]))
 }
 
 /// Returns the line, verdict and message of each use that is suspicious or cannot be compared.
-fn reported(comparison: &ProgramComparison) -> Vec<(u32, UseClass, String)> {
+fn reported_uses(comparison: &ProgramComparison) -> Vec<(u32, UseClass, String)> {
     let uses =
-        comparison.arrays.iter().flat_map(|array| &array.uses).filter(|array_use| array_use.class < UseClass::Follows);
+        comparison.arrays.iter().flat_map(|array| &array.uses).filter(|array_use| array_use.class < UseClass::UpToDate);
     let mut reported: Vec<_> =
-        uses.map(|array_use| (array_use.place.start.line, array_use.class, array_use.why.clone())).collect();
+        uses.map(|array_use| (array_use.location.start.line, array_use.class, array_use.message.clone())).collect();
     reported.sort();
     reported
 }
 
-fn lines(comparison: &ProgramComparison, class: UseClass) -> Vec<u32> {
-    reported(comparison).into_iter().filter(|(_, use_class, _)| *use_class == class).map(|(line, ..)| line).collect()
+fn lines_with_class(comparison: &ProgramComparison, class: UseClass) -> Vec<u32> {
+    reported_uses(comparison)
+        .into_iter()
+        .filter(|(_, use_class, _)| *use_class == class)
+        .map(|(line, ..)| line)
+        .collect()
 }
 
 const STEP: &str = "\
@@ -82,12 +86,12 @@ fn moved_lines_and_statements_are_the_same() {
     let rows: Vec<&str> = exchanged.lines().collect();
     let reordered_source = [&rows[..3], &["  ! moved"], &rows[8..13], &rows[3..8], &rows[13..]].concat().join("\n");
     assert!(
-        reported(&compared(STEP, &reordered_source)).is_empty(),
+        reported_uses(&compare_sources(STEP, &reordered_source)).is_empty(),
         "{:?}",
-        reported(&compared(STEP, &reordered_source))
+        reported_uses(&compare_sources(STEP, &reordered_source))
     );
     let faulty_source = reordered_source.replace("temp(j-1,i)", "temp(j+2,i)");
-    assert_eq!(lines(&compared(STEP, &faulty_source), UseClass::DiffersOtherwise), [12]);
+    assert_eq!(lines_with_class(&compare_sources(STEP, &faulty_source), UseClass::UnexplainedChange), [12]);
 }
 
 #[test]
@@ -108,34 +112,38 @@ subroutine step(temp, new, nx, ny)
   end do
 end subroutine
 ";
-    assert!(reported(&compared(STEP, after)).is_empty(), "{:?}", reported(&compared(STEP, after)));
+    assert!(
+        reported_uses(&compare_sources(STEP, after)).is_empty(),
+        "{:?}",
+        reported_uses(&compare_sources(STEP, after))
+    );
     let faulty_source = after.replace("temp(iy-1,ix)", "temp(iy,ix-1)");
-    assert_eq!(lines(&compared(STEP, &faulty_source), UseClass::DiffersOtherwise), [6]);
+    assert_eq!(lines_with_class(&compare_sources(STEP, &faulty_source), UseClass::UnexplainedChange), [6]);
 }
 
 #[test]
 fn renamed_units_files_and_arrays_are_the_same() {
     let after = STEP.replace("subroutine step", "subroutine advance").replace("temp(nx,ny)", "temp(nx,ny,2)");
     let comparison = compare(snapshot(&[("old.f90", STEP)]), snapshot(&[("sub/new.f90", &after)]));
-    assert_eq!(comparison.units, 1);
-    assert_eq!(lines(&comparison, UseClass::StillOld), [6, 6, 6, 6, 11]);
+    assert_eq!(comparison.matched_units, 1);
+    assert_eq!(lines_with_class(&comparison, UseClass::Stale), [6, 6, 6, 6, 11]);
     // If the old unit still exists, the other one is new.
     let combined_source = format!("{STEP}{after}");
     let comparison = compare(snapshot(&[("old.f90", STEP)]), snapshot(&[("old.f90", &combined_source)]));
-    assert!(reported(&comparison).is_empty(), "{:?}", reported(&comparison));
+    assert!(reported_uses(&comparison).is_empty(), "{:?}", reported_uses(&comparison));
     let renamed = STEP.replace("temp", "theta").replace("new", "theta_new");
-    let comparison = compared(STEP, &renamed);
-    assert!(reported(&comparison).is_empty());
+    let comparison = compare_sources(STEP, &renamed);
+    assert!(reported_uses(&comparison).is_empty());
 }
 
 #[test]
 fn a_lower_bound_that_moves_alone_moves_no_index_and_adds_elements() {
     let before = &format!("{LOOP}  b = a\n  write (9) a\nend subroutine\n");
-    let comparison = compared(before, &before.replace("a(n)", "a(0:n)"));
-    assert_eq!(lines(&comparison, UseClass::StillOld), [7], "{:?}", reported(&comparison));
-    assert_eq!(lines(&comparison, UseClass::NotCompared), [8]);
-    let both_grown = compared(before, &before.replace("a(n)", "a(0:n)").replace("b(n)", "b(0:n)"));
-    assert!(lines(&both_grown, UseClass::StillOld).is_empty(), "{:?}", reported(&both_grown));
+    let comparison = compare_sources(before, &before.replace("a(n)", "a(0:n)"));
+    assert_eq!(lines_with_class(&comparison, UseClass::Stale), [7], "{:?}", reported_uses(&comparison));
+    assert_eq!(lines_with_class(&comparison, UseClass::NotCompared), [8]);
+    let both_grown = compare_sources(before, &before.replace("a(n)", "a(0:n)").replace("b(n)", "b(0:n)"));
+    assert!(lines_with_class(&both_grown, UseClass::Stale).is_empty(), "{:?}", reported_uses(&both_grown));
 }
 
 #[test]
@@ -152,8 +160,8 @@ subroutine step(t, n, m)
 end subroutine
 ";
     let after = before.replace("t(n,m)", "t(m,n)").replace("j = 1, m", "i = 1, m").replace("i = 2, n", "j = 2, n");
-    assert!(reported(&compared(before, &after)).is_empty());
-    assert_eq!(lines(&compared(before, &after.replace("t(i,j)", "t(j,i)")), UseClass::StillOld), [6]);
+    assert!(reported_uses(&compare_sources(before, &after)).is_empty());
+    assert_eq!(lines_with_class(&compare_sources(before, &after.replace("t(i,j)", "t(j,i)")), UseClass::Stale), [6]);
 }
 
 #[test]
@@ -176,9 +184,9 @@ contains
   end subroutine
 end subroutine
 ";
-    let comparison = compared(before, &before.replace("t(4,5)", "t(5,4)").replace("t(1,2)", "t(2,1)"));
-    assert_eq!(lines(&comparison, UseClass::NotCompared), [6, 7, 8], "{:?}", reported(&comparison));
-    assert_eq!(lines(&comparison, UseClass::StillOld), [9]);
+    let comparison = compare_sources(before, &before.replace("t(4,5)", "t(5,4)").replace("t(1,2)", "t(2,1)"));
+    assert_eq!(lines_with_class(&comparison, UseClass::NotCompared), [6, 7, 8], "{:?}", reported_uses(&comparison));
+    assert_eq!(lines_with_class(&comparison, UseClass::Stale), [9]);
 }
 
 #[test]
@@ -192,8 +200,8 @@ subroutine step(t)
 end subroutine
 ";
     let after = before.replace("t(4,5,6)", "t(5,4,6)").replace("t(3,4,5)", "t(4,3,5)").replace("t(2,3,4)", "t(3,2,4)");
-    assert!(reported(&compared(before, &after.replace("  t(1,2,3) = 0\n", ""))).is_empty());
-    assert_eq!(lines(&compared(before, &after), UseClass::StillOld), [3]);
+    assert!(reported_uses(&compare_sources(before, &after.replace("  t(1,2,3) = 0\n", ""))).is_empty());
+    assert_eq!(lines_with_class(&compare_sources(before, &after), UseClass::Stale), [3]);
 }
 
 /// Generated code has many similar statements and very long ones, on which a quadratic comparison would not finish.
@@ -210,8 +218,8 @@ fn among_many_that_are_alike_the_one_that_stayed_is_found() {
         let mut after = uses.replace("t(1,2)", "t(2,1)");
         let (stale_offset, _) = after.match_indices("t(2,1)").nth(count / 2).expect("there are as many");
         after.replace_range(stale_offset..stale_offset + "t(2,1)".len(), "t(1,2)");
-        let comparison = compared(&program("4,5", &uses), &program("5,4", &after));
-        assert_eq!(lines(&comparison, UseClass::StillOld), [first_line + count as u32 / 2]);
+        let comparison = compare_sources(&program("4,5", &uses), &program("5,4", &after));
+        assert_eq!(lines_with_class(&comparison, UseClass::Stale), [first_line + count as u32 / 2]);
     }
 }
 
@@ -219,8 +227,8 @@ fn among_many_that_are_alike_the_one_that_stayed_is_found() {
 fn the_order_of_many_dimensions_follows_from_their_extents() {
     let before = "subroutine step(t)\n  real :: t(2,3,4,5,6)\n  t(1,2,3,4,5) = 0\nend subroutine\n";
     let after = before.replace("t(2,3,4,5,6)", "t(6,2,3,4,5)");
-    assert_eq!(lines(&compared(before, &after), UseClass::StillOld), [3]);
-    assert!(reported(&compared(before, &after.replace("t(1,2,3,4,5)", "t(5,1,2,3,4)"))).is_empty());
+    assert_eq!(lines_with_class(&compare_sources(before, &after), UseClass::Stale), [3]);
+    assert!(reported_uses(&compare_sources(before, &after.replace("t(1,2,3,4,5)", "t(5,1,2,3,4)"))).is_empty());
 }
 
 #[test]
@@ -230,16 +238,27 @@ fn a_shifted_array_is_followed_by_indices_or_by_loops() {
         .replace("a(n), b(n)", "a(0:n-1), b(n)")
         .replace("a(i) + a(i-1)", "a(i-1) + a(i-2)")
         .replace("a(1) = 0", "a(0) = 0");
-    assert!(reported(&compared(before, &by_index)).is_empty(), "{:?}", reported(&compared(before, &by_index)));
+    assert!(
+        reported_uses(&compare_sources(before, &by_index)).is_empty(),
+        "{:?}",
+        reported_uses(&compare_sources(before, &by_index))
+    );
     let by_loop = before
         .replace("a(n), b(n)", "a(0:n-1), b(0:n-1)")
         .replace("do i = 2, n", "do i = 1, n - 1")
         .replace("a(1) = 0", "a(0) = 0");
-    assert!(reported(&compared(before, &by_loop)).is_empty(), "{:?}", reported(&compared(before, &by_loop)));
+    assert!(
+        reported_uses(&compare_sources(before, &by_loop)).is_empty(),
+        "{:?}",
+        reported_uses(&compare_sources(before, &by_loop))
+    );
     // The loop moved and 'b' did not, so its offset has changed.
     let partly_shifted = by_loop.replace("b(0:n-1)", "b(n)");
-    assert_eq!(lines(&compared(before, &partly_shifted), UseClass::DiffersOtherwise), [5]);
-    assert_eq!(lines(&compared(before, &by_loop.replace("a(0) = 0", "a(1) = 0")), UseClass::StillOld), [7]);
+    assert_eq!(lines_with_class(&compare_sources(before, &partly_shifted), UseClass::UnexplainedChange), [5]);
+    assert_eq!(
+        lines_with_class(&compare_sources(before, &by_loop.replace("a(0) = 0", "a(1) = 0")), UseClass::Stale),
+        [7]
+    );
 }
 
 #[test]
@@ -251,9 +270,13 @@ fn an_index_may_be_written_otherwise_if_the_specification_follows() {
     let after = ["temp(i-1,j)", "temp(i+1,j)", "temp(i,j-1)", "temp(i,j+1)", "temp(i,j)"]
         .iter()
         .fold(after, |text, reference| text.replace(reference, &reference.replace(')', ",1)")));
-    assert!(reported(&compared(&before, &after)).is_empty(), "{:?}", reported(&compared(&before, &after)));
+    assert!(
+        reported_uses(&compare_sources(&before, &after)).is_empty(),
+        "{:?}",
+        reported_uses(&compare_sources(&before, &after))
+    );
     let faulty_source = after.replace("temp(i-1,j,1)", "temp(i-2,j,1)");
-    assert_eq!(lines(&compared(&before, &faulty_source), UseClass::DiffersOtherwise), [6]);
+    assert_eq!(lines_with_class(&compare_sources(&before, &faulty_source), UseClass::UnexplainedChange), [6]);
 }
 
 #[test]
@@ -265,7 +288,7 @@ fn specifications_reveal_changes_outside_the_subscripts() {
     let after = ["temp(im,j)", "temp(i+1,j)", "temp(i,j-1)", "temp(i,j+1)", "temp(i,j)"]
         .iter()
         .fold(after, |text, reference| text.replace(reference, &reference.replace(')', ",1)")));
-    assert_eq!(lines(&compared(&before, &after), UseClass::DiffersOtherwise), [7]);
+    assert_eq!(lines_with_class(&compare_sources(&before, &after), UseClass::UnexplainedChange), [7]);
 }
 
 #[test]
@@ -282,15 +305,15 @@ subroutine step(a, b, nx, ny)
 end subroutine
 ";
     let after = before.replace("a(nx,ny)", "a(ny,nx)");
-    let comparison = compared(before, &after);
-    assert_eq!(lines(&comparison, UseClass::StillOld), [4, 5, 7, 7]);
-    assert_eq!(lines(&comparison, UseClass::NotCompared), [8]);
+    let comparison = compare_sources(before, &after);
+    assert_eq!(lines_with_class(&comparison, UseClass::Stale), [4, 5, 7, 7]);
+    assert_eq!(lines_with_class(&comparison, UseClass::NotCompared), [8]);
     let updated_source =
         after.replace("b(nx,ny)", "b(ny,nx)").replace("size(a, 2)", "size(a, 1)").replace("dim=1", "dim=2");
     assert!(
-        lines(&compared(before, &updated_source), UseClass::StillOld).is_empty(),
+        lines_with_class(&compare_sources(before, &updated_source), UseClass::Stale).is_empty(),
         "{:?}",
-        reported(&compared(before, &updated_source))
+        reported_uses(&compare_sources(before, &updated_source))
     );
 }
 
@@ -309,11 +332,15 @@ contains
 end program
 ";
     let higher_rank_source = before.replace("t(4,5)", "t(4,5,6)");
-    assert_eq!(lines(&compared(before, &higher_rank_source), UseClass::Argument), [3]);
+    assert_eq!(lines_with_class(&compare_sources(before, &higher_rank_source), UseClass::ArgumentMismatch), [3]);
     let exchanged = before.replace("x(4,5)", "x(5,4)").replace("x(1,2)", "x(2,1)");
-    assert_eq!(lines(&compared(before, &exchanged), UseClass::Argument), [3, 4]);
+    assert_eq!(lines_with_class(&compare_sources(before, &exchanged), UseClass::ArgumentMismatch), [3, 4]);
     let sliced = higher_rank_source.replace("step(t)", "step(t(:,:,2))");
-    assert!(reported(&compared(before, &sliced)).is_empty(), "{:?}", reported(&compared(before, &sliced)));
+    assert!(
+        reported_uses(&compare_sources(before, &sliced)).is_empty(),
+        "{:?}",
+        reported_uses(&compare_sources(before, &sliced))
+    );
 }
 
 #[test]
@@ -329,8 +356,8 @@ subroutine two
 end
 ";
     let after = before.replacen("t(10,20)", "t(20,10)", 1).replacen("t(1,2)", "t(2,1)", 1);
-    let comparison = compared(before, &after);
-    assert_eq!(lines(&comparison, UseClass::StillOld), [6, 7], "{:?}", reported(&comparison));
+    let comparison = compare_sources(before, &after);
+    assert_eq!(lines_with_class(&comparison, UseClass::Stale), [6, 7], "{:?}", reported_uses(&comparison));
 }
 
 #[test]
@@ -349,16 +376,21 @@ subroutine step(nx, ny)
 end subroutine
 ";
     let after = before.replace("a(nx,ny)", "a(ny,nx)").replace("a(i,j)", "a(j,i)");
-    assert_eq!(lines(&compared(before, &after), UseClass::StillOld), [10], "{:?}", reported(&compared(before, &after)));
+    assert_eq!(
+        lines_with_class(&compare_sources(before, &after), UseClass::Stale),
+        [10],
+        "{:?}",
+        reported_uses(&compare_sources(before, &after))
+    );
     let after = after.replace("[nx, ny]", "[ny, nx]");
-    assert!(lines(&compared(before, &after), UseClass::StillOld).is_empty());
+    assert!(lines_with_class(&compare_sources(before, &after), UseClass::Stale).is_empty());
     let higher_rank_source =
         before.replace("a(:,:)", "a(:,:,:)").replace("a(nx,ny)", "a(nx,ny,4)").replace("a(i,j)", "a(i,j,1)");
     assert_eq!(
-        lines(&compared(before, &higher_rank_source), UseClass::StillOld),
+        lines_with_class(&compare_sources(before, &higher_rank_source), UseClass::Stale),
         [10],
         "{:?}",
-        reported(&compared(before, &higher_rank_source))
+        reported_uses(&compare_sources(before, &higher_rank_source))
     );
 }
 
@@ -378,7 +410,7 @@ contains
 end module
 ";
     let after = before.replace("t(4,5)", "t(5,4)").replace("t(1,2)", "t(2,1)");
-    assert_eq!(lines(&compared(before, &after), UseClass::StillOld), [9]);
+    assert_eq!(lines_with_class(&compare_sources(before, &after), UseClass::Stale), [9]);
 }
 
 #[test]
@@ -400,10 +432,18 @@ program main
 end program
 ";
     let after = before.replace("x(4,5)", "x(5,4)").replace("x(1,2)", "x(2,1)").replace("t(4,5)", "t(5,4)");
-    assert_eq!(lines(&compared(before, &after), UseClass::StillOld), [8], "{:?}", reported(&compared(before, &after)));
+    assert_eq!(
+        lines_with_class(&compare_sources(before, &after), UseClass::Stale),
+        [8],
+        "{:?}",
+        reported_uses(&compare_sources(before, &after))
+    );
     let updated_source = after.replace("y(4,5)", "y(5,4)");
     assert_eq!(
-        reported(&compared(before, &updated_source)).iter().map(|(line, class, _)| (*line, *class)).collect::<Vec<_>>(),
+        reported_uses(&compare_sources(before, &updated_source))
+            .iter()
+            .map(|(line, class, _)| (*line, *class))
+            .collect::<Vec<_>>(),
         [(12, UseClass::NotCompared)]
     );
 }
@@ -420,10 +460,10 @@ fn separate_programs_are_kept_apart() {
     let before = snapshot(&[("one/a.f90", &first_program)]);
     // A second program with the same names does not change the first.
     let both_programs = snapshot(&[("one/a.f90", &first_program), ("other/a.f90", &second_program)]);
-    assert!(reported(&compare(before, both_programs.clone())).is_empty());
+    assert!(reported_uses(&compare(before, both_programs.clone())).is_empty());
     let changed = program("(20,10)", "(1,2)");
     let comparison = compare(both_programs, snapshot(&[("one/a.f90", &changed), ("other/a.f90", &second_program)]));
-    assert_eq!(lines(&comparison, UseClass::StillOld), [4, 8], "{:?}", reported(&comparison));
+    assert_eq!(lines_with_class(&comparison, UseClass::Stale), [4, 8], "{:?}", reported_uses(&comparison));
 }
 
 #[test]
@@ -438,10 +478,10 @@ subroutine step(a, map, n)
 end subroutine
 ";
     let after = before.replace("map(n)", "map(n,2)");
-    assert_eq!(reported(&compared(before, &after)).len(), 1);
-    assert!(reported(&compared(before, &after.replace("map(i)", "map(i,1)"))).is_empty());
+    assert_eq!(reported_uses(&compare_sources(before, &after)).len(), 1);
+    assert!(reported_uses(&compare_sources(before, &after.replace("map(i)", "map(i,1)"))).is_empty());
     let faulty_source = after.replace("map(i)+1", "map(i,1)+2");
-    assert_eq!(lines(&compared(before, &faulty_source), UseClass::DiffersOtherwise), [5]);
+    assert_eq!(lines_with_class(&compare_sources(before, &faulty_source), UseClass::UnexplainedChange), [5]);
 }
 
 #[test]
@@ -454,8 +494,8 @@ subroutine step(a, n, m)
 end subroutine
 ";
     let after = before.replace("a(n,m,n,m)", "a(n*m,n*m)").replace("a(1,2,3,4)", "a(n+1,2*n+4)");
-    let comparison = compared(before, &after);
-    assert_eq!(lines(&comparison, UseClass::NotCompared), [4], "{:?}", reported(&comparison));
+    let comparison = compare_sources(before, &after);
+    assert_eq!(lines_with_class(&comparison, UseClass::NotCompared), [4], "{:?}", reported_uses(&comparison));
     assert!(comparison.arrays.iter().all(|array| !array.layout.is_known));
 }
 
@@ -493,10 +533,10 @@ end submodule
 ";
     let after = before.replacen("t(4,5)", "t(5,4)", 1).replace("x(4,5)", "x(5,4)").replace("x(1,2)", "x(2,1)");
     assert_eq!(
-        lines(&compared(before, &after), UseClass::StillOld),
+        lines_with_class(&compare_sources(before, &after), UseClass::Stale),
         [14, 26],
         "{:?}",
-        reported(&compared(before, &after))
+        reported_uses(&compare_sources(before, &after))
     );
 }
 
@@ -504,21 +544,22 @@ end submodule
 fn unparsed_statements_are_reported() {
     let before = "subroutine step\n  real :: t(4,5)\n  t(1,2) =* 0\n  t(1,2) = 0\nend subroutine\n";
     let after = before.replace("t(4,5)", "t(5,4)").replace("t(1,2) = 0", "t(2,1) = 0");
-    let comparison = compared(before, &after);
-    assert_eq!(lines(&comparison, UseClass::NotCompared), [3], "{:?}", reported(&comparison));
-    assert_eq!(comparison.not_understood, 1);
+    let comparison = compare_sources(before, &after);
+    assert_eq!(lines_with_class(&comparison, UseClass::NotCompared), [3], "{:?}", reported_uses(&comparison));
+    assert_eq!(comparison.unparsed_statements, 1);
 }
 
 /// Only the uses that another file's change can affect are retained, with their enclosing loops.
 #[test]
 fn uses_that_no_changed_file_names_are_dropped() {
-    let changed =
-        Words::new(b"subroutine first\n common /grid/ t(9,9,9), own(3)\nend\nsubroutine paint(x)\n real :: x(9)\nend");
+    let changed = FileWords::new(
+        b"subroutine first\n common /grid/ t(9,9,9), own(3)\nend\nsubroutine paint(x)\n real :: x(9)\nend",
+    );
     let text = "subroutine s(own)\n common /grid/ t(9,9), u(3)\n real :: own(9), other(9), local(9)\n do i = 1, 9\n\
                 \x20 own(i) = 0\n  other(i) = own(i)\n  t(i,1) = 1\n end do\n call paint(local)\n call draw(other)\nend\n\
                 subroutine quiet\n real :: a(9)\n do i = 1, 9\n  a(i) = 0\n end do\nend\n";
     let mut units = snapshot(&[("a.f90", text)]).units;
-    keep_concerned(&mut units, &changed);
+    retain_affected_uses(&mut units, &changed);
     let heads = |unit: usize| units[unit].statements.iter().map(|statement| &*statement.head).collect::<Vec<_>>();
     let unit = |name: &str| units.iter().position(|unit| unit.name == name).expect("recorded");
     assert_eq!(heads(unit("s")), ["do", "t=", "call paint"]);

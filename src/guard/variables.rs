@@ -1,7 +1,7 @@
 //! Finds the region variables that a change of array dimensions makes out of date.
 //!
 //! A region variable is shared, so its declaration may change only if all its users change in the same way. Comments
-//! and region variables are therefore grouped into connected components ([`Renewal`]). A comment is connected to the
+//! and region variables are therefore grouped into connected components ([`RegionUpdate`]). A comment is connected to the
 //! region variables that it names and to the other comments on its arrays. If all uses in a component follow the same
 //! change, all its regions are renumbered. The caller must verify that the specifications hold in the edited text.
 
@@ -12,45 +12,46 @@ use camfort_source::LineColumn;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::comments::{
-    CommentPlace, FileComments, FollowedDimension, ReadArray, RecordedRegion, RegionVariableId, SpecificationComment,
+    ArrayReads, CommentLocation, FileComments, FollowedDimension, RecordedRegion, RegionVariableId,
+    SpecificationComment,
 };
-use super::layout::Layout;
+use super::layout::LayoutChange;
 use super::out_of_date::{ReadChange, UseOutcomes};
 use camfort_stencil::spec::{Region, RegionConstant, RegionDeclaration, Specification, flatten};
 
 /// The new text for a specification comment.
 #[derive(Clone, Debug)]
-pub struct NewText {
+pub struct CommentUpdate {
     /// The location of the comment.
-    pub place: CommentPlace,
+    pub location: CommentLocation,
     /// The new text of the comment, from its keyword (such as `stencil`) onward.
     pub text: String,
     /// The region variable that the comment declares, if any.
-    pub declared: Option<String>,
+    pub declared_variable: Option<String>,
 }
 
 /// An update to a group of region variables and specification comments that depend on each other.
 #[derive(Clone, Debug)]
-pub struct Renewal {
+pub struct RegionUpdate {
     /// The new texts of the comments that change.
-    pub texts: Vec<NewText>,
+    pub comment_updates: Vec<CommentUpdate>,
     /// The specifications that must hold after the update, each as the index of its file and its index in that file.
     pub comments: Vec<(usize, usize)>,
     /// The region variables that would have no constraint left after the update.
-    pub vanishing: Vec<(CommentPlace, String)>,
+    pub vanishing_variables: Vec<(CommentLocation, String)>,
 }
 
 /// Returns an update for each connected group of comments whose region variables may have to change.
-pub fn renewals(files: &[FileComments], outcomes: &UseOutcomes<'_>) -> Vec<Renewal> {
-    let network = Network::new(files);
+pub fn region_updates(files: &[FileComments], outcomes: &UseOutcomes<'_>) -> Vec<RegionUpdate> {
+    let network = ReferenceGraph::new(files);
     let mut seen: FxHashSet<usize> = FxHashSet::default();
     let mut updates = Vec::new();
     for (number, comment) in network.comments.iter().enumerate() {
-        let is_old = comment.2.claims.iter().any(|claim| outcomes.is_old(comment.2, claim));
-        if is_old && !comment.2.names.is_empty() && !seen.contains(&number) {
-            let connected = network.connected(number);
+        let is_old = comment.2.claims.iter().any(|claim| outcomes.is_out_of_date(comment.2, claim));
+        if is_old && !comment.2.mentioned_variables.is_empty() && !seen.contains(&number) {
+            let connected = network.connected_group(number);
             seen.extend(&connected.comments);
-            updates.extend(network.renewal(&connected, outcomes));
+            updates.extend(network.region_update(&connected, outcomes));
         }
     }
     updates
@@ -58,41 +59,41 @@ pub fn renewals(files: &[FileComments], outcomes: &UseOutcomes<'_>) -> Vec<Renew
 
 /// The graph of references between comments and region variables.
 #[derive(Default)]
-struct Network<'f> {
+struct ReferenceGraph<'f> {
     /// Each comment, with the index of its file and its index in that file.
     comments: Vec<(usize, usize, &'f SpecificationComment)>,
     regions: FxHashMap<&'f RegionVariableId, Vec<&'f RecordedRegion>>,
     /// For each region variable, the comments and the other region variables that mention it.
-    naming: FxHashMap<&'f RegionVariableId, (Vec<usize>, Vec<&'f RegionVariableId>)>,
+    mentions_by_variable: FxHashMap<&'f RegionVariableId, (Vec<usize>, Vec<&'f RegionVariableId>)>,
     /// For each array of each computation, the comments that describe it.
-    on: FxHashMap<(usize, (LineColumn, &'f str)), Vec<usize>>,
+    comments_by_array: FxHashMap<(usize, (LineColumn, &'f str)), Vec<usize>>,
 }
 
 /// A group of comments and region variables that refer to each other, directly or indirectly.
 #[derive(Default)]
-struct Connected<'f> {
+struct ConnectedGroup<'f> {
     comments: BTreeSet<usize>,
     regions: BTreeSet<&'f RegionVariableId>,
 }
 
-impl<'f> Network<'f> {
+impl<'f> ReferenceGraph<'f> {
     fn new(files: &'f [FileComments]) -> Self {
-        let mut network = Network::default();
+        let mut network = ReferenceGraph::default();
         for (file_number, file) in files.iter().enumerate() {
             for region in &file.regions {
                 network.regions.entry(&region.id).or_default().push(region);
-                for name in &region.names {
-                    network.naming.entry(name).or_default().1.push(&region.id);
+                for name in &region.mentioned_variables {
+                    network.mentions_by_variable.entry(name).or_default().1.push(&region.id);
                 }
             }
             for (comment_number, comment) in file.comments.iter().enumerate() {
                 let number = network.comments.len();
                 network.comments.push((file_number, comment_number, comment));
-                for name in &comment.names {
-                    network.naming.entry(name).or_default().0.push(number);
+                for name in &comment.mentioned_variables {
+                    network.mentions_by_variable.entry(name).or_default().0.push(number);
                 }
                 for read in comment.claims.iter().filter_map(|claim| claim.read.as_ref()) {
-                    network.on.entry(key(file_number, read)).or_default().push(number);
+                    network.comments_by_array.entry(array_key(file_number, read)).or_default().push(number);
                 }
             }
         }
@@ -100,21 +101,24 @@ impl<'f> Network<'f> {
     }
 
     /// Returns the comments and region variables that are connected to a comment.
-    fn connected(&self, first: usize) -> Connected<'f> {
-        let mut connected = Connected::default();
+    fn connected_group(&self, first: usize) -> ConnectedGroup<'f> {
+        let mut connected = ConnectedGroup::default();
         let (mut comments, mut regions) = (vec![first], Vec::new());
         loop {
             if let Some(number) = comments.pop() {
                 if connected.comments.insert(number) {
                     let (file, _, comment) = self.comments[number];
-                    regions.extend(&comment.names);
+                    regions.extend(&comment.mentioned_variables);
                     let reads = comment.claims.iter().filter_map(|claim| claim.read.as_ref());
-                    comments.extend(reads.filter_map(|read| self.on.get(&key(file, read))).flatten());
+                    comments
+                        .extend(reads.filter_map(|read| self.comments_by_array.get(&array_key(file, read))).flatten());
                 }
             } else if let Some(id) = regions.pop() {
                 if connected.regions.insert(id) {
-                    regions.extend(self.regions.get(id).into_iter().flatten().flat_map(|region| &region.names));
-                    if let Some((in_comments, in_regions)) = self.naming.get(id) {
+                    regions.extend(
+                        self.regions.get(id).into_iter().flatten().flat_map(|region| &region.mentioned_variables),
+                    );
+                    if let Some((in_comments, in_regions)) = self.mentions_by_variable.get(id) {
                         comments.extend(in_comments);
                         regions.extend(in_regions);
                     }
@@ -127,13 +131,13 @@ impl<'f> Network<'f> {
 
     /// Returns the update for a connected group of comments and region variables, or `None` unless all members change
     /// in the same way.
-    fn renewal(&self, connected: &Connected<'f>, outcomes: &UseOutcomes<'_>) -> Option<Renewal> {
+    fn region_update(&self, connected: &ConnectedGroup<'f>, outcomes: &UseOutcomes<'_>) -> Option<RegionUpdate> {
         let comments: Vec<(usize, usize, &SpecificationComment)> =
             connected.comments.iter().map(|&number| self.comments[number]).collect();
         let mut common_renumbering: Option<Renumbering> = None;
         for claim in comments.iter().flat_map(|(_, _, comment)| &comment.claims) {
             let read = claim.read.as_ref()?;
-            let ReadChange::Follows { layout, .. } = outcomes.change(read) else { return None };
+            let ReadChange::UpToDate { layout, .. } = outcomes.read_change(read) else { return None };
             let claim_renumbering = Renumbering::new(&layout, read)?;
             if *common_renumbering.get_or_insert_with(|| claim_renumbering.clone()) != claim_renumbering {
                 return None;
@@ -141,37 +145,42 @@ impl<'f> Network<'f> {
         }
         let renumbering = common_renumbering?;
         let numbers = comments.iter().map(|(file, comment, _)| (*file, *comment)).collect();
-        let mut renewal = Renewal { texts: Vec::new(), comments: numbers, vanishing: Vec::new() };
+        let mut renewal =
+            RegionUpdate { comment_updates: Vec::new(), comments: numbers, vanishing_variables: Vec::new() };
         for id in &connected.regions {
             let [region] = self.regions.get(id)?.as_slice() else { return None };
             let RegionDeclaration { name, region: before } = &region.declaration;
-            match renumbering.region(before).ok()? {
-                None => renewal.vanishing.push((region.place.clone(), name.text.clone())),
+            match renumbering.renumber_region(before).ok()? {
+                None => renewal.vanishing_variables.push((region.location.clone(), name.text.clone())),
                 Some(new_region) if new_region.to_string() == before.to_string() => {}
-                Some(new_region) => renewal.texts.push(NewText {
-                    place: region.place.clone(),
+                Some(new_region) => renewal.comment_updates.push(CommentUpdate {
+                    location: region.location.clone(),
                     text: RegionDeclaration { name: name.clone(), region: new_region }.to_string(),
-                    declared: Some(name.text.clone()),
+                    declared_variable: Some(name.text.clone()),
                 }),
             }
         }
-        if renewal.texts.is_empty() && renewal.vanishing.is_empty() {
+        if renewal.comment_updates.is_empty() && renewal.vanishing_variables.is_empty() {
             return None;
         }
         for (_, _, comment) in comments {
             let specification = &comment.specification;
-            let region = renumbering.region(&specification.region).ok()??;
+            let region = renumbering.renumber_region(&specification.region).ok()??;
             if region.to_string() != specification.region.to_string() {
                 let text = Specification { region, ..specification.clone() }.to_string();
-                renewal.texts.push(NewText { place: comment.place.clone(), text, declared: None });
+                renewal.comment_updates.push(CommentUpdate {
+                    location: comment.location.clone(),
+                    text,
+                    declared_variable: None,
+                });
             }
         }
         Some(renewal)
     }
 }
 
-fn key(file: usize, read: &ReadArray) -> (usize, (LineColumn, &str)) {
-    (file, (read.root.start, read.name.as_str()))
+fn array_key(file: usize, read: &ArrayReads) -> (usize, (LineColumn, &str)) {
+    (file, (read.root_location.start, read.name.as_str()))
 }
 
 /// A renumbering of the dimensions in stencil regions.
@@ -179,10 +188,10 @@ fn key(file: usize, read: &ReadArray) -> (usize, (LineColumn, &str)) {
 struct Renumbering {
     /// For each old dimension, its current index (from 0) and the dimension of the assignment's left side that it
     /// follows. The entry is `None` for a removed dimension.
-    now: Vec<Option<(usize, FollowedDimension)>>,
+    new_dimensions: Vec<Option<(usize, FollowedDimension)>>,
     /// The indices (from 0) of the new dimensions in which every read has offset 0. Each is paired with the dimension
     /// of the assignment's left side that it follows.
-    pointed: Vec<(usize, FollowedDimension)>,
+    pointed_dimensions: Vec<(usize, FollowedDimension)>,
 }
 
 /// The error for a stencil region that names a dimension beyond the rank of the old array.
@@ -192,14 +201,15 @@ impl Renumbering {
     /// Derives the renumbering from a change of dimensions and the reads of the array. Returns `None` if no region
     /// constant describes a new dimension, or if the reads in one dimension follow several dimensions of the
     /// assignment's left side.
-    fn new(layout: &Layout, read: &ReadArray) -> Option<Self> {
-        if read.followed.contains(&FollowedDimension::Several) {
+    fn new(layout: &LayoutChange, read: &ArrayReads) -> Option<Self> {
+        if read.followed_dimensions.contains(&FollowedDimension::Several) {
             return None;
         }
-        let followed_dimension =
-            |new_dimension: usize| read.followed.get(new_dimension).copied().unwrap_or(FollowedDimension::Usual);
+        let followed_dimension = |new_dimension: usize| {
+            read.followed_dimensions.get(new_dimension).copied().unwrap_or(FollowedDimension::Default)
+        };
         let mut pointed_dimensions = Vec::new();
-        for dimension in layout.added() {
+        for dimension in layout.added_dimensions() {
             let mut read_offsets = read.offsets.iter().map(|offsets| offsets.get(dimension).copied().flatten());
             let first = read_offsets.next()?;
             let is_constant = read_offsets.all(|offset| offset == first) && matches!(first, None | Some(0));
@@ -208,9 +218,10 @@ impl Renumbering {
             }
             pointed_dimensions.extend(first.map(|_| (dimension, followed_dimension(dimension))));
         }
-        let new_dimensions = (0..layout.old_rank)
-            .map(|old| layout.now(old).map(|new_dimension| (new_dimension, followed_dimension(new_dimension))));
-        Some(Renumbering { now: new_dimensions.collect(), pointed: pointed_dimensions })
+        let new_dimensions = (0..layout.old_rank).map(|old| {
+            layout.new_dimension(old).map(|new_dimension| (new_dimension, followed_dimension(new_dimension)))
+        });
+        Some(Renumbering { new_dimensions: new_dimensions.collect(), pointed_dimensions })
     }
 
     /// Renumbers the dimensions in a stencil region. Returns `None` if no constraint remains.
@@ -218,8 +229,8 @@ impl Renumbering {
     /// # Errors
     ///
     /// If the region names a dimension that the array never had.
-    fn region(&self, region: &Region) -> Result<Option<Region>, NoSuchDimension> {
-        Ok(self.renumbered(region)?.map(|region| self.pointed(region)))
+    fn renumber_region(&self, region: &Region) -> Result<Option<Region>, NoSuchDimension> {
+        Ok(self.renumbered(region)?.map(|region| self.with_pointed(region)))
     }
 
     fn renumbered(&self, region: &Region) -> Result<Option<Region>, NoSuchDimension> {
@@ -228,13 +239,15 @@ impl Renumbering {
         };
         Ok(match region {
             Region::Variable(_) => Some(region.clone()),
-            Region::Constant(constant) => match self.now.get(constant.dimension() - 1).ok_or(NoSuchDimension)? {
-                Some((new_dimension, followed_dimension)) => {
-                    let constant = constant.in_dimension(new_dimension + 1).ok_or(NoSuchDimension)?;
-                    Some(Region::Constant(following(constant, *followed_dimension)))
+            Region::Constant(constant) => {
+                match self.new_dimensions.get(constant.dimension() - 1).ok_or(NoSuchDimension)? {
+                    Some((new_dimension, followed_dimension)) => {
+                        let constant = constant.in_dimension(new_dimension + 1).ok_or(NoSuchDimension)?;
+                        Some(Region::Constant(with_followed_dimension(constant, *followed_dimension)))
+                    }
+                    None => None,
                 }
-                None => None,
-            },
+            }
             Region::Product(factors) => {
                 let mut left: Vec<Region> = operands(factors)?.into_iter().flatten().collect();
                 left.sort_by_key(lowest_dimension);
@@ -246,17 +259,17 @@ impl Renumbering {
     }
 
     /// Returns the region with `pointed` added in the new dimensions.
-    fn pointed(&self, region: Region) -> Region {
-        if self.pointed.is_empty() || is_pointed(&region) {
+    fn with_pointed(&self, region: Region) -> Region {
+        if self.pointed_dimensions.is_empty() || has_variable_in_every_term(&region) {
             return region;
         }
         let mut factors = match region {
-            Region::Sum(terms) => return Region::Sum(terms.into_iter().map(|term| self.pointed(term)).collect()),
+            Region::Sum(terms) => return Region::Sum(terms.into_iter().map(|term| self.with_pointed(term)).collect()),
             Region::Product(factors) => factors,
             factor => vec![factor],
         };
-        let constants = self.pointed.iter().filter_map(|(dimension, followed_dimension)| {
-            Some(following(RegionConstant::new(Interval::ORIGIN, dimension + 1, 0)?, *followed_dimension))
+        let constants = self.pointed_dimensions.iter().filter_map(|(dimension, followed_dimension)| {
+            Some(with_followed_dimension(RegionConstant::new(Interval::ORIGIN, dimension + 1, 0)?, *followed_dimension))
         });
         factors.extend(constants.map(Region::Constant));
         factors.sort_by_key(lowest_dimension);
@@ -266,10 +279,10 @@ impl Renumbering {
 
 /// Sets the `along` attribute of a region constant to `followed_dimension`, the dimension of the assignment's left side that the
 /// reads use. A `free` constant is unchanged.
-fn following(constant: RegionConstant, followed_dimension: FollowedDimension) -> RegionConstant {
+fn with_followed_dimension(constant: RegionConstant, followed_dimension: FollowedDimension) -> RegionConstant {
     let direction = match followed_dimension {
         FollowedDimension::Along(dimension) => Direction::Along(dimension),
-        FollowedDimension::Usual | FollowedDimension::Several => Direction::Usual,
+        FollowedDimension::Default | FollowedDimension::Several => Direction::Usual,
     };
     match constant.interval().direction() {
         Some(Direction::Usual | Direction::Along(_)) => constant.along(direction).unwrap_or(constant),
@@ -279,12 +292,12 @@ fn following(constant: RegionConstant, followed_dimension: FollowedDimension) ->
 
 /// Returns whether every term of a region has a region variable as a factor. The updated declarations of those
 /// variables then supply `pointed` for the new dimensions.
-fn is_pointed(region: &Region) -> bool {
+fn has_variable_in_every_term(region: &Region) -> bool {
     match region {
         Region::Variable(_) => true,
         Region::Constant(_) => false,
-        Region::Product(factors) => factors.iter().any(is_pointed),
-        Region::Sum(terms) => terms.iter().all(is_pointed),
+        Region::Product(factors) => factors.iter().any(has_variable_in_every_term),
+        Region::Sum(terms) => terms.iter().all(has_variable_in_every_term),
     }
 }
 

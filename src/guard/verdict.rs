@@ -3,8 +3,8 @@
 use camfort_diagnostics::counts::counted;
 use rustc_hash::FxHashMap;
 
-use super::affine::{SymbolicSubscript, TextualSum, is_over, names_in, renamed_sum, shifted};
-use super::layout::Layout;
+use super::affine::{SymbolicSubscript, TextualSum, is_offset_from, names_in, renamed_sum, shifted};
+use super::layout::LayoutChange;
 use super::repair::NewSubscript;
 use super::report::UseClass;
 use super::snapshot::{ArrayUse, LoopBounds, UseKind};
@@ -14,9 +14,9 @@ use super::snapshot::{ArrayUse, LoopBounds, UseKind};
 pub(super) struct UseVerdict {
     pub class: UseClass,
     /// The message that explains the verdict. It is empty if the use was updated correctly.
-    pub why: String,
+    pub message: String,
     /// The index of each wrong subscript, from 0, with a label that gives the expected subscript.
-    pub subscripts: Vec<(usize, String)>,
+    pub wrong_subscripts: Vec<(usize, String)>,
     /// Whether the only difference may be the spelling of an index, as when `a(im1)` becomes `a(i-1)`.
     pub may_be_rewritten: bool,
     /// The subscripts that a stale use needs, if all of them are known.
@@ -26,12 +26,12 @@ pub(super) struct UseVerdict {
 impl UseVerdict {
     /// Creates a verdict that blames no subscript.
     pub(super) fn new(class: UseClass, reason: String) -> Self {
-        UseVerdict { class, why: reason, subscripts: Vec::new(), may_be_rewritten: false, repair: None }
+        UseVerdict { class, message: reason, wrong_subscripts: Vec::new(), may_be_rewritten: false, repair: None }
     }
 
     /// Creates the verdict that the use was updated correctly.
-    pub(super) fn follows() -> Self {
-        UseVerdict::new(UseClass::Follows, String::new())
+    pub(super) fn up_to_date() -> Self {
+        UseVerdict::new(UseClass::UpToDate, String::new())
     }
 }
 
@@ -39,7 +39,7 @@ impl UseVerdict {
 #[derive(Clone, Debug, Default)]
 pub(super) struct LoopChange {
     /// The new name of each loop variable that was renamed.
-    pub names: FxHashMap<String, String>,
+    pub renamings: FxHashMap<String, String>,
     /// The amount by which the values of each loop variable increased, keyed by the variable's current name.
     pub shift: FxHashMap<String, i64>,
 }
@@ -70,7 +70,7 @@ impl LoopChange {
 
     fn add(&mut self, old_loop: &LoopBounds, new_loop: &LoopBounds) {
         if old_loop.variable != new_loop.variable {
-            self.names.insert(old_loop.variable.to_string(), new_loop.variable.to_string());
+            self.renamings.insert(old_loop.variable.to_string(), new_loop.variable.to_string());
         }
         if let (
             SymbolicSubscript::Section(Some(from), Some(to), step),
@@ -86,10 +86,13 @@ impl LoopChange {
     }
 
     /// Returns the subscript that should replace `old`, in an array whose indices increased by `shift`.
-    fn expected(&self, old: &TextualSum, shift: i64) -> TextualSum {
-        let renamed_index = renamed_sum(old, &self.names);
-        let loop_shift =
-            self.shift.iter().find(|(variable, _)| is_over(&renamed_index, variable)).map_or(0, |(_, shift)| *shift);
+    fn expected_subscript(&self, old: &TextualSum, shift: i64) -> TextualSum {
+        let renamed_index = renamed_sum(old, &self.renamings);
+        let loop_shift = self
+            .shift
+            .iter()
+            .find(|(variable, _)| is_offset_from(&renamed_index, variable))
+            .map_or(0, |(_, shift)| *shift);
         shifted(&renamed_index, shift.saturating_sub(loop_shift))
     }
 }
@@ -101,35 +104,35 @@ fn names_dimension(loop_bounds: &LoopBounds) -> bool {
 
 /// The old and new version of an array use, with the change to the array's dimensions.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Pair<'s> {
+pub(super) struct UsePair<'s> {
     pub old: &'s ArrayUse,
     pub new: &'s ArrayUse,
     /// How the array changed.
-    pub layout: &'s Layout,
+    pub layout: &'s LayoutChange,
     /// The old and new bounds of the array's declaration or allocations, where they are known.
     pub bounds: (&'s [SymbolicSubscript], &'s [SymbolicSubscript]),
     /// How the loops around the use changed.
-    pub loops: &'s LoopChange,
+    pub loop_change: &'s LoopChange,
     /// The changed arrays that appear in the subscripts. Their uses are classified separately.
-    pub in_subscripts: &'s [&'s str],
+    pub arrays_in_subscripts: &'s [&'s str],
 }
 
-impl Pair<'_> {
+impl UsePair<'_> {
     /// Classifies an array use that has subscripts in the old or the new version. Whole-array uses are classified
     /// elsewhere, with the rest of the statement.
     pub(super) fn verdict(self) -> UseVerdict {
         let (layout, new) = (self.layout, self.new);
         if let (UseKind::Inquiry(_, old), UseKind::Inquiry(_, new_dimension)) = (&self.old.role, &new.role) {
-            return self.asked(*old, *new_dimension);
+            return self.inquiry_verdict(*old, *new_dimension);
         }
         let Some(new_subscripts) = &new.subscripts else {
             let reason = format!("'{}' is now used as a whole array, but had subscripts before", new.name);
             return UseVerdict::new(UseClass::NotCompared, reason);
         };
         if new_subscripts.len() != layout.rank() {
-            let reason = wrong_number(new, new_subscripts.len(), layout);
+            let reason = rank_mismatch_message(new, new_subscripts.len(), layout);
             let is_old = new_subscripts.len() == layout.old_rank;
-            return UseVerdict::new(if is_old { UseClass::StillOld } else { UseClass::DiffersOtherwise }, reason);
+            return UseVerdict::new(if is_old { UseClass::Stale } else { UseClass::UnexplainedChange }, reason);
         }
         if !layout.is_known {
             let reason = format!("The old dimensions of '{}' cannot be matched to the new ones", new.name);
@@ -143,29 +146,33 @@ impl Pair<'_> {
         }
         let is_bounds = matches!(self.old.role, UseKind::Allocate | UseKind::Reshape);
         if is_bounds && **new_subscripts == *self.bounds.1 {
-            return UseVerdict::follows();
+            return UseVerdict::up_to_date();
         }
-        let expected = self.expected(old, is_bounds);
+        let expected = self.expected_subscripts(old, is_bounds);
         self.compare(old, new_subscripts, &expected)
     }
 
     /// Returns the expected new subscripts, with `None` for a new dimension.
-    pub(super) fn expected(self, old: &[SymbolicSubscript], is_bounds: bool) -> Vec<Option<SymbolicSubscript>> {
+    pub(super) fn expected_subscripts(
+        self,
+        old: &[SymbolicSubscript],
+        is_bounds: bool,
+    ) -> Vec<Option<SymbolicSubscript>> {
         let expected_subscript = |(new, from): (usize, &Option<usize>)| {
             let shift = self.layout.shift[new];
             from.map(|from| match is_bounds {
-                true => moved_bounds(&old[from], if self.old.role == UseKind::Reshape { 0 } else { shift }),
-                false => old[from].map(&|index| self.loops.expected(index, shift)),
+                true => shifted_bounds(&old[from], if self.old.role == UseKind::Reshape { 0 } else { shift }),
+                false => old[from].map(&|index| self.loop_change.expected_subscript(index, shift)),
             })
         };
-        self.layout.from.iter().enumerate().map(expected_subscript).collect()
+        self.layout.old_dimensions.iter().enumerate().map(expected_subscript).collect()
     }
 
     /// Returns whether two subscripts are equal, ignoring the subscripts of changed arrays inside them.
-    fn is_same(self, left: &SymbolicSubscript, right: &SymbolicSubscript) -> bool {
+    fn is_same_subscript(self, left: &SymbolicSubscript, right: &SymbolicSubscript) -> bool {
         left == right || {
-            let names = self.in_subscripts;
-            let text = |index: &SymbolicSubscript| without_lists(&index.to_string(), names);
+            let names = self.arrays_in_subscripts;
+            let text = |index: &SymbolicSubscript| without_subscripts(&index.to_string(), names);
             !names.is_empty() && text(left) == text(right)
         }
     }
@@ -176,7 +183,8 @@ impl Pair<'_> {
         new_subscripts: &[SymbolicSubscript],
         expected: &[Option<SymbolicSubscript>],
     ) -> UseVerdict {
-        let is_same_subscript = |left: &SymbolicSubscript, right: &SymbolicSubscript| self.is_same(left, right);
+        let is_same_subscript =
+            |left: &SymbolicSubscript, right: &SymbolicSubscript| self.is_same_subscript(left, right);
         let is_expected = |(actual, expected): (&SymbolicSubscript, &Option<SymbolicSubscript>)| {
             expected.as_ref().is_none_or(|subscript| is_same_subscript(subscript, actual))
         };
@@ -184,14 +192,14 @@ impl Pair<'_> {
             .filter(|&dimension| !is_expected((&new_subscripts[dimension], &expected[dimension])))
             .collect();
         if differing_dimensions.is_empty() {
-            return UseVerdict::follows();
+            return UseVerdict::up_to_date();
         }
         let subscript_texts: Vec<String> = expected
             .iter()
             .map(|subscript| subscript.as_ref().map_or("…".to_owned(), SymbolicSubscript::to_string))
             .collect();
         let expected_text = format!("{}({})", self.new.name, subscript_texts.join(","));
-        let renamed = |index: &SymbolicSubscript| index.map(&|index| renamed_sum(index, &self.loops.names));
+        let renamed = |index: &SymbolicSubscript| index.map(&|index| renamed_sum(index, &self.loop_change.renamings));
         // Every old subscript is still in its old position.
         let common = old.len().min(new_subscripts.len());
         let is_unchanged = |dimension: usize| {
@@ -201,29 +209,27 @@ impl Pair<'_> {
         let is_old = (0..common).all(is_unchanged) && old.len() <= new_subscripts.len();
         // The only differences are subscripts that should have shifted and did not.
         let unmoved = |dimension: usize| {
-            self.layout.from[dimension]
+            self.layout.old_dimensions[dimension]
                 .is_some_and(|from| is_same_subscript(&renamed(&old[from]), &new_subscripts[dimension]))
         };
-        let is_unmoved = !self.layout.is_same()
+        let is_unmoved = !self.layout.is_identity()
             && differing_dimensions.iter().all(|&dimension| self.layout.shift[dimension] != 0 && unmoved(dimension));
-        let is_old = is_old && !self.layout.is_same() || is_unmoved;
+        let is_old = is_old && !self.layout.is_identity() || is_unmoved;
         let text = self.new.text();
         let subscripts = differing_dimensions
             .into_iter()
             .map(|dimension| (dimension, format!("expected '{}'", subscript_texts[dimension])))
             .collect();
         let (class, reason) = match is_old {
-            true => {
-                (UseClass::StillOld, format!("'{text}' was not updated: the new layout requires '{expected_text}'"))
-            }
+            true => (UseClass::Stale, format!("'{text}' was not updated: the new layout requires '{expected_text}'")),
             false => {
                 let old_text = self.old.text();
                 let reason = format!("'{text}' was '{old_text}', so the new layout requires '{expected_text}'");
-                (UseClass::DiffersOtherwise, reason)
+                (UseClass::UnexplainedChange, reason)
             }
         };
         let repair = is_old.then(|| self.repair(new_subscripts, expected, (0..common).all(is_unchanged))).flatten();
-        UseVerdict { subscripts, repair, ..UseVerdict::new(class, reason) }
+        UseVerdict { wrong_subscripts: subscripts, repair, ..UseVerdict::new(class, reason) }
     }
 
     /// Derives each expected subscript from a present one, by moving or shifting it.
@@ -234,37 +240,39 @@ impl Pair<'_> {
         is_in_old_order: bool,
     ) -> Option<Vec<NewSubscript>> {
         let subscript = |(dimension, expected): (usize, &Option<SymbolicSubscript>)| {
-            let from = if is_in_old_order { self.layout.from[dimension]? } else { dimension };
+            let from = if is_in_old_order { self.layout.old_dimensions[dimension]? } else { dimension };
             let (present, expected) = (new_subscripts.get(from)?, expected.as_ref()?);
-            if self.is_same(present, expected) {
-                return Some(NewSubscript { from, shifted: None });
+            if self.is_same_subscript(present, expected) {
+                return Some(NewSubscript { stale_position: from, shifted_text: None });
             }
             // The expected text comes from the old version, and has lost the blanks of any character constant.
             let text = expected.to_string();
-            let is_valid = self.loops.names.is_empty() && self.in_subscripts.is_empty() && !text.contains(['\'', '"']);
-            is_valid.then_some(NewSubscript { from, shifted: Some(text) })
+            let is_valid = self.loop_change.renamings.is_empty()
+                && self.arrays_in_subscripts.is_empty()
+                && !text.contains(['\'', '"']);
+            is_valid.then_some(NewSubscript { stale_position: from, shifted_text: Some(text) })
         };
         expected.iter().enumerate().map(subscript).collect()
     }
 
     /// Classifies a use such as `size(a, 2)` by the dimension that it names.
-    fn asked(self, old: u32, new_dimension: u32) -> UseVerdict {
+    fn inquiry_verdict(self, old: u32, new_dimension: u32) -> UseVerdict {
         let name = &self.new.name;
         let expected = match self.layout.moves_dimensions() {
-            true => self.layout.now(old as usize - 1).map(|dimension| dimension as u32 + 1),
+            true => self.layout.new_dimension(old as usize - 1).map(|dimension| dimension as u32 + 1),
             false => Some(old),
         };
         let (class, reason) = match expected {
-            Some(expected) if expected == new_dimension => return UseVerdict::follows(),
+            Some(expected) if expected == new_dimension => return UseVerdict::up_to_date(),
             Some(expected) if old == new_dimension => (
-                UseClass::StillOld,
+                UseClass::Stale,
                 format!("This refers to dimension {old} of '{name}', which is now dimension {expected}"),
             ),
             None if old as usize <= self.layout.old_rank && old == new_dimension => {
-                (UseClass::StillOld, format!("This refers to dimension {old} of '{name}', which was removed"))
+                (UseClass::Stale, format!("This refers to dimension {old} of '{name}', which was removed"))
             }
             _ => (
-                UseClass::DiffersOtherwise,
+                UseClass::UnexplainedChange,
                 format!("This refers to dimension {new_dimension} of '{name}', but referred to dimension {old} before"),
             ),
         };
@@ -273,7 +281,7 @@ impl Pair<'_> {
 }
 
 /// Removes the subscripts that follow each of the given names in `text`. Only the opening parenthesis remains.
-fn without_lists(text: &str, names: &[&str]) -> String {
+fn without_subscripts(text: &str, names: &[&str]) -> String {
     let mut result = String::with_capacity(text.len());
     let mut rest = text;
     while let Some(offset) = rest.find('(') {
@@ -296,7 +304,7 @@ fn without_lists(text: &str, names: &[&str]) -> String {
 }
 
 /// Adds `shift` to both bounds of one dimension in an ALLOCATE statement. With a shift of -1, `n` becomes `0:n-1`.
-fn moved_bounds(old: &SymbolicSubscript, shift: i64) -> SymbolicSubscript {
+fn shifted_bounds(old: &SymbolicSubscript, shift: i64) -> SymbolicSubscript {
     match (shift, old) {
         (0, _) => old.clone(),
         (_, SymbolicSubscript::Index(upper)) => {
@@ -311,7 +319,7 @@ fn moved_bounds(old: &SymbolicSubscript, shift: i64) -> SymbolicSubscript {
 }
 
 /// Returns the message for a use whose number of subscripts differs from the array's rank.
-pub(super) fn wrong_number(array_use: &ArrayUse, subscripts: usize, layout: &Layout) -> String {
+pub(super) fn rank_mismatch_message(array_use: &ArrayUse, subscripts: usize, layout: &LayoutChange) -> String {
     let number = counted(subscripts, "subscript");
     format!("'{}' has {number}, but the array now has rank {}", array_use.text(), layout.rank())
 }

@@ -14,8 +14,8 @@ use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
 use super::code::FileCode;
-use super::infer::{Flow, plan, thread_statuses};
-use super::inline::{Sources, assemble};
+use super::infer::{ProgramFlow, build_plan, thread_statuses};
+use super::inline::{Sources, inline_program};
 use super::lower::lower_file;
 use super::namelists::Catalogue;
 use super::plan::Plan;
@@ -29,7 +29,7 @@ pub struct InputOptions {
     /// Whether a reading plan includes conditions that are partly unknown.
     pub approximate: bool,
     /// Whether the namelist groups of the project are collected.
-    pub namelists: bool,
+    pub collects_namelists: bool,
     /// Whether the reading plans of all programs are built in advance and cached. This saves time when only the data
     /// files change between runs.
     pub caches_plans: bool,
@@ -58,7 +58,7 @@ pub struct Inputs {
 struct StoredPlans(Vec<(PathBuf, String)>);
 
 impl Inputs {
-    /// Returns the namelist groups of the project. The catalogue is empty unless [`InputOptions::namelists`] is set.
+    /// Returns the namelist groups of the project. The catalogue is empty unless [`InputOptions::collects_namelists`] is set.
     pub fn catalogue(&self) -> &Catalogue {
         &self.catalogue
     }
@@ -95,12 +95,13 @@ impl Analysis for Inputs {
 
     fn prepare(&mut self, collector: &mut Collector<'_, '_>) {
         self.program = ProgramCalls::new(collector);
-        if self.options.namelists {
+        if self.options.collects_namelists {
             self.catalogue = Catalogue::new(collector, &self.options.failures);
         }
         if self.options.caches_plans {
             let options = (&self.options.failures, self.options.approximate, self.program.digests());
-            let StoredPlans(files) = collector.combine(&options, &|collector| self.build_plans(collector));
+            let StoredPlans(files) =
+                collector.cached_program_result(&options, &|collector| self.build_plans(collector));
             // A plan that JSON cannot represent is built again when its file is analysed.
             let decoded = |(path, json): (PathBuf, String)| Some((path, serde_json::from_str(&json).ok()?));
             self.plans = files.into_iter().filter_map(decoded).collect();
@@ -123,17 +124,17 @@ impl Analysis for Inputs {
             context,
             externals: &self.program.externals,
             tree: view.tree(),
-            own: &file_code,
+            own_code: &file_code,
             by_path: RefCell::default(),
             by_external: RefCell::default(),
         };
         let main_programs = file_code.procedures.iter().filter(|procedure| procedure.is_main);
         let plans = main_programs.map(|main| {
-            let mut program = assemble(main, &sources);
+            let mut program = inline_program(main, &sources);
             thread_statuses(&mut program);
-            let flow = Flow::new(&program);
-            let needs = flow.needs(self.options.approximate);
-            Plan { is_approximate: self.options.approximate, ..plan(&main.name, &program, &flow, &needs) }
+            let flow = ProgramFlow::new(&program);
+            let needs = flow.conditions_by_read(self.options.approximate);
+            Plan { is_approximate: self.options.approximate, ..build_plan(&main.name, &program, &flow, &needs) }
         });
         InputsOutcome { plans: plans.collect() }
     }
@@ -145,25 +146,25 @@ struct ProjectCode<'c> {
     externals: &'c ExternalProcedures,
     /// The file of the main programs.
     tree: &'c Tree,
-    own: &'c Arc<FileCode>,
+    own_code: &'c Arc<FileCode>,
     by_path: RefCell<FxHashMap<String, Option<Arc<FileCode>>>>,
     by_external: RefCell<FxHashMap<String, Vec<Arc<FileCode>>>>,
 }
 
 impl Sources for ProjectCode<'_> {
-    fn of_path(&self, path: &str) -> Option<Arc<FileCode>> {
-        if path == self.own.path {
-            return Some(Arc::clone(self.own));
+    fn code_for_path(&self, path: &str) -> Option<Arc<FileCode>> {
+        if path == self.own_code.path {
+            return Some(Arc::clone(self.own_code));
         }
-        let find = || self.context.summaries.of_file(Path::new(path));
+        let find = || self.context.summaries.file_summary(Path::new(path));
         self.by_path.borrow_mut().entry(path.to_owned()).or_insert_with(find).clone()
     }
 
     /// Returns the files that may define an external procedure. A program is linked with one procedure of each name, so
     /// the choice depends on the main program and not on the caller.
-    fn of_external(&self, name: &str) -> Vec<Arc<FileCode>> {
-        let files = || self.externals.files(name, self.tree).into_iter();
-        let find = || files().filter_map(|path| self.of_path(&path.to_string_lossy())).collect();
+    fn code_for_external(&self, name: &str) -> Vec<Arc<FileCode>> {
+        let files = || self.externals.defining_files(name, self.tree).into_iter();
+        let find = || files().filter_map(|path| self.code_for_path(&path.to_string_lossy())).collect();
         self.by_external.borrow_mut().entry(name.to_owned()).or_insert_with(find).clone()
     }
 }

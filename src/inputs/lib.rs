@@ -39,14 +39,16 @@ mod startup;
 mod validate;
 
 pub use analysis::{InputOptions, Inputs, InputsOutcome};
-pub use check::{CheckedData, DataFault, DataPath, FactKind, check, data_path, files, findings, split};
+pub use check::{
+    CheckedData, DataFault, DataFaultKind, DataPath, check_data_files, data_path, findings, named_files, split_argument,
+};
 pub use code::FileCode;
 pub use expression::{
     DataExpression, DataOperator, DataSubscript, DataType, DataVariable, DataVariableId, InternalRead, Value, trimmed,
 };
 pub use plan::{
     Branch, Caught, Count, FailurePoint, Plan, PlanFile, PlanGroupVariable, PlanItem, PlanNeed, PlanSite, PlannedForm,
-    ReadStep, Repeat, Step, is_known, plan_text, reads_nothing,
+    ReadStep, Repeat, Step, is_complete, plan_text, reads_nothing,
 };
 pub use validate::{FileValidation, InputFile, Validation, validate};
 

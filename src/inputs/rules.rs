@@ -17,7 +17,7 @@ pub(super) const ALL: &[&Rule] = &[
 
 /// The fields that the I rules share. The findings of these rules are in data files, where no comment can suppress
 /// them.
-const OF_INPUTS: Rule = Rule { commands: &["inputs"], is_silenceable: false, ..Rule::DEFAULT };
+const INPUT_RULE_DEFAULTS: Rule = Rule { commands: &["inputs"], is_silenceable: false, ..Rule::DEFAULT };
 
 /// The rule I001, `not-a-value-of-its-type`.
 pub(super) static NOT_A_VALUE_OF_ITS_TYPE: Rule = Rule {
@@ -33,7 +33,7 @@ warning.
 **Why it matters.** The READ statement fails, often long after the job has started.",
     bad_example: Example::Sketch("$ camfort-rs inputs --check '*=speed.txt' cars.f90   # speed.txt: 6..5\n"),
     good_example: Example::Sketch("$ camfort-rs inputs --check '*=speed.txt' cars.f90   # speed.txt: 6.5\n"),
-    ..OF_INPUTS
+    ..INPUT_RULE_DEFAULTS
 };
 
 /// The rule I002, `breaks-condition`.
@@ -51,7 +51,7 @@ that always stops in one of these ways. A condition on several values is reporte
 a check that the program may not reach is applied only with `--approximate`.",
     bad_example: Example::Sketch("$ camfort-rs inputs --check 10=grades.txt grades.f90   # a grade of -9\n"),
     good_example: Example::Sketch("$ camfort-rs inputs --check 10=grades.txt grades.f90   # a grade of 9\n"),
-    ..OF_INPUTS
+    ..INPUT_RULE_DEFAULTS
 };
 
 /// The rule I003, `data-ends-early`.
@@ -66,7 +66,7 @@ the file, or to the next group.
 **Why it matters.** The READ statement fails and the run stops.",
     bad_example: Example::Sketch("$ camfort-rs inputs --check run.nml model.f90   # run.nml has no group &physics\n"),
     good_example: Example::Sketch("$ camfort-rs inputs --check run.nml model.f90   # run.nml ends with &physics /\n"),
-    ..OF_INPUTS
+    ..INPUT_RULE_DEFAULTS
 };
 
 /// The rule I004, `data-left-over`.
@@ -86,7 +86,7 @@ early, and then the program silently ignores part of its input.",
     good_example: Example::Sketch(
         "$ camfort-rs inputs --check 10=grades.txt grades.f90   # four students are announced\n",
     ),
-    ..OF_INPUTS
+    ..INPUT_RULE_DEFAULTS
 };
 
 /// The rule I005, `unknown-namelist-variable`.
@@ -101,7 +101,7 @@ fault in a group, it is a warning if the other values in the file may keep the p
 **Why it matters.** The READ statement fails, often after the job has waited in a queue.",
     bad_example: Example::Sketch("$ camfort-rs inputs --check run.nml model.f90   # &run stesp = 100 /\n"),
     good_example: Example::Sketch("$ camfort-rs inputs --check run.nml model.f90   # &run steps = 100 /\n"),
-    ..OF_INPUTS
+    ..INPUT_RULE_DEFAULTS
 };
 
 /// The rule I006, `namelist-subscript`.
@@ -118,7 +118,7 @@ constants and from the other values in the file.
         "$ camfort-rs inputs --check run.nml model.f90   # depth(7) = 10.0 for real :: depth(6)\n",
     ),
     good_example: Example::Sketch("$ camfort-rs inputs --check run.nml model.f90   # depth(6) = 10.0\n"),
-    ..OF_INPUTS
+    ..INPUT_RULE_DEFAULTS
 };
 
 /// The rule I007, `value-overflows`.
@@ -135,7 +135,7 @@ number becomes infinite, so the program runs with a different value from the one
         "$ camfort-rs inputs --check '*=probes.txt' probes.f90   # 200 where an integer(1) is read\n",
     ),
     good_example: Example::Sketch("$ camfort-rs inputs --check '*=probes.txt' probes.f90   # 100\n"),
-    ..OF_INPUTS
+    ..INPUT_RULE_DEFAULTS
 };
 
 /// The rule I008, `unknown-namelist-group`.
@@ -151,7 +151,7 @@ library's source files to the command line.
 **Why it matters.** The runtime skips the group. If its name is misspelt, the program runs with its defaults.",
     bad_example: Example::Sketch("$ camfort-rs inputs --check run.nml model.f90   # &phyiscs damped = T /\n"),
     good_example: Example::Sketch("$ camfort-rs inputs --check run.nml model.f90   # &physics damped = T /\n"),
-    ..OF_INPUTS
+    ..INPUT_RULE_DEFAULTS
 };
 
 /// The rule I009, `namelist-variable-undefined`.
@@ -169,5 +169,5 @@ compiler and its options.",
         "$ camfort-rs inputs --check run.nml model.f90   # &run steps = 9 /, and no default for dt\n",
     ),
     good_example: Example::Sketch("$ camfort-rs inputs --check run.nml model.f90   # &run steps = 9, dt = 60.0 /\n"),
-    ..OF_INPUTS
+    ..INPUT_RULE_DEFAULTS
 };

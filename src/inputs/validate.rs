@@ -1,6 +1,6 @@
 //! Validates the files that a user names, by combining the checks that apply to each file.
 //!
-//! The [catalogue](super::namelists) checks the names and values of namelist groups. The [plans](super::check) check
+//! The [catalogue](super::namelists) checks the names and values of namelist groups. The [plans](super::check_data_files) check
 //! everything else: other records, and namelist groups that are missing. A plan also reads the groups, because later
 //! records depend on their values. A fault that a plan finds in a group is reported only if the program certainly fails
 //! and the catalogue found no error.
@@ -13,10 +13,10 @@ use camfort_diagnostics::{Finding, Severity};
 use camfort_project::workspace::files;
 use camfort_source::LineColumn;
 
-use super::check::{Catches, DataFault, DataPath, FactKind, check, data_path, findings};
+use super::check::{DataFault, DataFaultKind, DataPath, ErrorReaction, check_data_files, data_path, findings};
 use super::data::DataPosition;
 use super::namelists::{Catalogue, NamelistCoverage, NamelistOutline, check_namelists};
-use super::plan::{Plan, PlannedForm, ReadStep, Step, place};
+use super::plan::{Plan, PlannedForm, ReadStep, Step, site_text};
 use super::rules;
 
 /// The maximum size of a file that is held in memory. A larger file is not searched for namelist groups.
@@ -74,12 +74,12 @@ impl InputFile {
     }
 
     fn has_known_group(&self, catalogue: &Catalogue) -> bool {
-        self.outline.groups.iter().any(|group| !catalogue.named(&group.name.text).is_empty())
+        self.outline.groups.iter().any(|group| !catalogue.groups_named(&group.name.text).is_empty())
     }
 
     /// Returns the first line, from line `first` onward, that is outside all namelist groups and is neither blank nor a
     /// comment.
-    fn other_text_from(&self, first: u32) -> Option<u32> {
+    fn first_ungrouped_line(&self, first: u32) -> Option<u32> {
         let (mut start, mut groups) = (0, self.outline.groups.iter().peekable());
         for (line, text) in (1..).zip(self.bytes.as_deref()?.split_inclusive(|&byte| byte == b'\n')) {
             while groups.next_if(|group| group.range.end <= start).is_some() {}
@@ -147,7 +147,7 @@ struct PlanOutcome<'p> {
 pub fn validate(catalogue: Option<&Catalogue>, plans: &[&Plan], files: &[InputFile]) -> Validation {
     let mut validation = Validation::default();
     let mut outcomes: Vec<Vec<PlanOutcome<'_>>> = files.iter().map(|_| Vec::new()).collect();
-    let reads: Vec<Vec<&ReadStep>> = plans.iter().map(|plan| reads_of(&plan.steps)).collect();
+    let reads: Vec<Vec<&ReadStep>> = plans.iter().map(|plan| read_steps(&plan.steps)).collect();
     let inputs: Vec<Vec<Option<usize>>> =
         files.iter().map(|file| matched_inputs(catalogue, plans, &reads, file)).collect();
     for (index, (plan, reads)) in plans.iter().zip(&reads).enumerate() {
@@ -159,20 +159,21 @@ pub fn validate(catalogue: Option<&Catalogue>, plans: &[&Plan], files: &[InputFi
         if files.iter().zip(&matched).any(|(file, matched)| matched.is_none() && !is_optional(file)) {
             validation.skipped_plans.push(index);
         } else {
-            execute(plan, reads, &matched, &mut outcomes);
+            execute_plan(plan, reads, &matched, &mut outcomes);
         }
     }
-    validation.files = files.iter().zip(outcomes).map(|(file, outcomes)| combine(catalogue, file, outcomes)).collect();
+    validation.files =
+        files.iter().zip(outcomes).map(|(file, outcomes)| combine_outcomes(catalogue, file, outcomes)).collect();
     validation
 }
 
-fn reads_of(steps: &[Step]) -> Vec<&ReadStep> {
+fn read_steps(steps: &[Step]) -> Vec<&ReadStep> {
     let mut reads: Vec<&ReadStep> = Vec::new();
     for step in steps {
         if let Step::Read(read) = step {
             reads.push(read);
         }
-        step.parts().into_iter().for_each(|part| reads.extend(reads_of(part)));
+        step.nested_steps().into_iter().for_each(|part| reads.extend(read_steps(part)));
     }
     reads
 }
@@ -215,7 +216,7 @@ fn matched_inputs(
 
 /// Executes a reading plan on the data files that are matched to its input files. If several files are matched to one
 /// input, the plan is executed once for each of those files, together with the first file of every other input.
-fn execute<'p>(
+fn execute_plan<'p>(
     plan: &'p Plan,
     reads: &[&'p ReadStep],
     matched: &[Option<DataPath>],
@@ -229,12 +230,12 @@ fn execute<'p>(
     for round in 0..by_input.iter().map(Vec::len).max().unwrap_or(0) {
         let data: Vec<DataPath> =
             by_input.iter().map(|files| files.get(round).unwrap_or(&files[0]).1.clone()).collect();
-        let checked = check(plan, &data);
+        let checked = check_data_files(plan, &data);
         let faults: Vec<(&DataFault, Finding)> =
-            checked.facts.iter().zip(findings(plan, &data, &checked.facts)).collect();
+            checked.faults.iter().zip(findings(plan, &data, &checked.faults)).collect();
         for (position, files) in by_input.iter().enumerate() {
             let Some(&(index, file)) = files.get(round) else { continue };
-            let file_faults = faults.iter().filter(|(fault, _)| fault.data == position);
+            let file_faults = faults.iter().filter(|(fault, _)| fault.data_file == position);
             let file_reads = || reads.iter().copied().filter(|read| read.file == file.file);
             outcomes[index].push(PlanOutcome {
                 plan,
@@ -253,7 +254,7 @@ fn execute<'p>(
 }
 
 /// Combines the faults that the reading plans find in a file with the result of checking the file's namelist groups.
-fn combine(catalogue: Option<&Catalogue>, file: &InputFile, outcomes: Vec<PlanOutcome<'_>>) -> FileValidation {
+fn combine_outcomes(catalogue: Option<&Catalogue>, file: &InputFile, outcomes: Vec<PlanOutcome<'_>>) -> FileValidation {
     let furthest = outcomes.iter().map(|outcome| outcome.unchecked_from.unwrap_or(u32::MAX)).max();
     let mut result = FileValidation {
         has_plan: !outcomes.is_empty(),
@@ -276,9 +277,9 @@ fn combine(catalogue: Option<&Catalogue>, file: &InputFile, outcomes: Vec<PlanOu
     let mut failing_values = Vec::new();
     if let (Some(catalogue), Some(bytes)) = (catalogue, &file.bytes) {
         let check = check_namelists(catalogue, &file.path, bytes);
-        failing_values = check.failing_places;
+        failing_values = check.failing_positions;
         (result.findings, result.namelists) = (check.findings, Some(check.coverage));
-        result.unchecked_from = result.unchecked_from.and_then(|line| file.other_text_from(line));
+        result.unchecked_from = result.unchecked_from.and_then(|line| file.first_ungrouped_line(line));
     }
     let by_name = result.findings.len();
     // A plan gives a variable whose declaration is missing its implicit type.
@@ -289,7 +290,9 @@ fn combine(catalogue: Option<&Catalogue>, file: &InputFile, outcomes: Vec<PlanOu
             if merge_violation(namelist_findings, &failing_values, outcome, fault, finding) {
                 continue;
             }
-            if result.namelists.is_none() || adds_to(namelist_findings, knows_types, file, outcome, fault, finding) {
+            if result.namelists.is_none()
+                || adds_information(namelist_findings, knows_types, file, outcome, fault, finding)
+            {
                 result.findings.push(group_not_found(file, outcome, fault, finding).unwrap_or_else(|| finding.clone()));
             }
         }
@@ -306,8 +309,8 @@ fn group_not_found(
     fault: &DataFault,
     finding: &Finding,
 ) -> Option<Finding> {
-    let FactKind::EndsEarly(_, first_line) = fault.kind else { return None };
-    let name = group_name(outcome.group_reads.iter().find(|read| read.at == fault.read)?)?;
+    let DataFaultKind::EndsEarly(_, first_line) = fault.kind else { return None };
+    let name = group_name(outcome.group_reads.iter().find(|read| read.at == fault.read_site)?)?;
     let (bytes, mut finding) = (file.bytes.as_ref()?, finding.clone());
     let Some(group) = file.outline.groups.iter().rfind(|group| group.name.text == name) else {
         finding.message = format!("The namelist group '{name}' is missing from the file");
@@ -319,7 +322,8 @@ fn group_not_found(
     );
     let order: Vec<&str> = outcome.group_reads.iter().copied().filter_map(group_name).collect();
     if order.len() > 1 {
-        finding.help(format!("put the groups on separate lines, in the order of the READs: &{}", order.join(", &")));
+        finding
+            .set_help(format!("put the groups on separate lines, in the order of the READs: &{}", order.join(", &")));
     }
     (line < first_line as usize).then_some(finding)
 }
@@ -334,10 +338,10 @@ fn merge_violation(
     fault: &DataFault,
     finding: &Finding,
 ) -> bool {
-    let is_in_group = outcome.group_reads.iter().any(|read| read.at == fault.read);
-    let is_violation = is_in_group && matches!(fault.kind, FactKind::Breaks(_));
+    let is_in_group = outcome.group_reads.iter().any(|read| read.at == fault.read_site);
+    let is_violation = is_in_group && matches!(fault.kind, DataFaultKind::ViolatesCondition(_));
     let Some(failure) = fault.failure.as_ref().filter(|_| is_violation) else { return false };
-    let statement = place(outcome.plan, failure.at);
+    let statement = site_text(outcome.plan, failure.at);
     let mut values = failing_values.iter().filter(|(_, failing)| *failing == statement).map(|(value, _)| *value);
     let Some(value) = values.next() else { return false };
     let index_at = |position: DataPosition| {
@@ -347,7 +351,7 @@ fn merge_violation(
             .position(|candidate| candidate.rule == finding.rule && candidate.location.start == start)
     };
     let is_replaced =
-        !fault.is_approximate && values.all(|other_value| other_value == value) && index_at(fault.place).is_none();
+        !fault.is_approximate && values.all(|other_value| other_value == value) && index_at(fault.position).is_none();
     if let Some(index) = index_at(value).filter(|_| is_replaced) {
         namelist_findings[index] = finding.clone();
     }
@@ -356,7 +360,7 @@ fn merge_violation(
 
 /// Returns whether a fault that a reading plan finds in a namelist file adds information to the findings of the
 /// namelist check. `knows_types` says whether the types of all variables in the file are known.
-fn adds_to(
+fn adds_information(
     namelist_findings: &[Finding],
     knows_types: bool,
     file: &InputFile,
@@ -364,23 +368,26 @@ fn adds_to(
     fault: &DataFault,
     finding: &Finding,
 ) -> bool {
-    let is_in_group = outcome.group_reads.iter().any(|read| read.at == fault.read);
-    let is_certain = fault.catches == Catches::Not && (!fault.is_approximate || outcome.plan.is_approximate);
+    let is_in_group = outcome.group_reads.iter().any(|read| read.at == fault.read_site);
+    let is_certain = fault.reaction == ErrorReaction::Fails && (!fault.is_approximate || outcome.plan.is_approximate);
     match fault.kind {
-        FactKind::Breaks(_) => !namelist_findings.iter().any(|earlier_finding| {
-            earlier_finding.rule == finding.rule && earlier_finding.location.start.line == fault.place.line
+        DataFaultKind::ViolatesCondition(_) => !namelist_findings.iter().any(|earlier_finding| {
+            earlier_finding.rule == finding.rule && earlier_finding.location.start.line == fault.position.line
         }),
-        FactKind::LeftOver => file.other_text_from(fault.place.line) == Some(fault.place.line),
+        DataFaultKind::UnreadData => file.first_ungrouped_line(fault.position.line) == Some(fault.position.line),
         _ if !is_in_group => true,
-        FactKind::Overflows(.., false) => false,
+        DataFaultKind::Overflows(.., false) => false,
         // An unclosed group or string makes the runtime read past the groups that follow.
-        FactKind::EndsEarly(..) => {
+        DataFaultKind::EndsEarly(..) => {
             let mut assignments = file.outline.groups.iter().flat_map(|group| &group.assignments);
             is_certain
                 && namelist_findings.iter().all(|earlier_finding| earlier_finding.rule != &rules::DATA_ENDS_EARLY)
                 && assignments.all(|assignment| assignment.unclosed_string.is_none())
         }
-        FactKind::NotAValue(..) | FactKind::UnknownName(..) | FactKind::Subscript(..) | FactKind::Overflows(..) => {
+        DataFaultKind::InvalidValue(..)
+        | DataFaultKind::UnknownName(..)
+        | DataFaultKind::Subscript(..)
+        | DataFaultKind::Overflows(..) => {
             is_certain
                 && knows_types
                 && namelist_findings.iter().all(|earlier_finding| earlier_finding.severity < Severity::Error)

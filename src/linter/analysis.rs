@@ -130,7 +130,7 @@ impl Analysis for Lint {
 
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> LintOutcome) -> LintOutcome {
         let (mut merged, further_outcomes) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
-        further_outcomes.into_iter().for_each(|outcome| merged.verdicts.add(view, outcome.verdicts));
+        further_outcomes.into_iter().for_each(|outcome| merged.verdicts.add_configuration(view, outcome.verdicts));
         merged
     }
 }
@@ -141,10 +141,10 @@ impl Lint {
     /// The families that need facts from other files always run, and have their own cached results. If they find the
     /// same as before in an unchanged file, the stored result stands, and the file is not even parsed.
     pub fn outcome(session: &Session<'_, Lint>, view: &FileView<'_>) -> LintOutcome {
-        let Some(cache) = session.ask(|lint, _| lint.program.cache.clone()) else { return session.analyse(view) };
+        let Some(cache) = session.query(|lint, _| lint.program.cache.clone()) else { return session.analyse(view) };
         // The report gets a context of its own: it would not learn the inputs of the answers that are computed here.
         let check = |view: &FileView<'_>| {
-            untraced(|| session.ask_about(view, |lint, context| lint.check_program(&FileContext::new(view), context)))
+            untraced(|| session.query_file(view, |lint, context| lint.check_program(&FileContext::new(view), context)))
         };
         let digest = |checked: &[CheckedFamily]| {
             serialised_digest(&Vec::from_iter(checked.iter().map(|family| &family.findings)))
@@ -158,12 +158,12 @@ impl Lint {
             let outcome = Lint::merge_branches(view, &|view| {
                 let checked = check(view);
                 probes.borrow_mut().push((view.configuration().clone(), digest(&checked)));
-                session.ask(|lint, _| lint.report(&FileContext::new(view), &checked))
+                session.query(|lint, _| lint.report(&FileContext::new(view), &checked))
             });
             (outcome, probes.into_inner())
         };
-        session.ask(|lint, _| {
-            lint.rules.deserialising(|| cache.with_variant(&lint.levels).get_or_probe(view, &probe, &compute))
+        session.query(|lint, _| {
+            lint.rules.deserialise_with(|| cache.with_variant(&lint.levels).get_or_probe(view, &probe, &compute))
         })
     }
 
@@ -183,7 +183,7 @@ impl Lint {
     fn program_families(&self, view: &FileView<'_>, context: &Context<'_, ()>) -> [&dyn Family; 5] {
         let is_on = |family: &dyn Family| self.levels.is_any_on(family.rules(), view.path());
         if is_on(&self.arrays) && is_on(&self.failing_calls) && view.configuration().is_primary() {
-            context.summaries.of_view(view);
+            context.summaries.view_summary(view);
         }
         [&self.arrays, &self.failing_calls, &self.axes, &self.calls, &self.mpi]
     }
@@ -233,7 +233,7 @@ impl Family for ArrayRules {
     }
 
     fn check(&self, file: &FileContext<'_>) -> Vec<Finding> {
-        self.0.ask_about(file.view, |shapes, context| shapes.findings(file.view, context))
+        self.0.query_file(file.view, |shapes, context| shapes.findings(file.view, context))
     }
 }
 
@@ -247,6 +247,6 @@ impl Family for FailingCalls {
     }
 
     fn check(&self, file: &FileContext<'_>) -> Vec<Finding> {
-        self.0.ask_about(file.view, |requires, context| requires.findings(file.view, context))
+        self.0.query_file(file.view, |requires, context| requires.findings(file.view, context))
     }
 }

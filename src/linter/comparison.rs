@@ -33,7 +33,7 @@ pub fn compare_twins(tree: &Tree, findings: &mut [Finding]) {
     };
     for finding in findings.iter_mut().filter(|finding| finding.rule.code.starts_with(TWIN_FAMILY)) {
         if let Some(evidence) = finding.marks.iter().find(|mark| !mark.is_primary)
-            && let (Some(twin), Some(suspect)) = (side(&evidence.location), side(finding.suspect()))
+            && let (Some(twin), Some(suspect)) = (side(&evidence.location), side(finding.suspect_location()))
             && twin.id != suspect.id
         {
             finding.comparison = Some(Box::new(compare(&twin, &suspect)));
@@ -51,7 +51,7 @@ struct DisplayToken {
 }
 
 /// The token class that all names, numbers and array elements share.
-const OPERAND: u8 = b'a';
+const OPERAND_CLASS: u8 = b'a';
 
 /// A statement in which a finding marks some tokens.
 struct MarkedStatement {
@@ -59,7 +59,7 @@ struct MarkedStatement {
     line: u32,
     tokens: Vec<DisplayToken>,
     /// The indices of the marked tokens. The range is not empty.
-    marked: Range<usize>,
+    marked_tokens: Range<usize>,
     elements: Vec<SubscriptedElement>,
 }
 
@@ -74,17 +74,17 @@ impl MarkedStatement {
             location.path == mark.path && location.start < mark.end && mark.start < location.end
         };
         let marked = tokens.iter().position(is_marked)?..tokens.iter().rposition(is_marked)? + 1;
-        Some(MarkedStatement { id, line: source.texts.locate(span).1.line, tokens, marked, elements })
+        Some(MarkedStatement { id, line: source.texts.locate(span).1.line, tokens, marked_tokens: marked, elements })
     }
 
     fn marked_text(&self) -> String {
-        self.tokens[self.marked.clone()].iter().map(|token| token.text.as_str()).collect()
+        self.tokens[self.marked_tokens.clone()].iter().map(|token| token.text.as_str()).collect()
     }
 
     /// Returns the array element that the finding marks, and all array elements in the statement. Returns `None` unless
     /// exactly one array element is marked.
     fn marked_element(&self) -> Option<(&SubscriptedElement, &[SubscriptedElement])> {
-        let [token] = &self.tokens[self.marked.clone()] else { return None };
+        let [token] = &self.tokens[self.marked_tokens.clone()] else { return None };
         let element = self.elements.iter().find(|element| element.span.start == token.span.start)?;
         Some((element, &self.elements))
     }
@@ -108,13 +108,13 @@ fn tokens(source: &Prescanned, statement: &LogicalStatement, elements: &[Subscri
             let cooked = || source.cooked[start as usize..end as usize].to_vec();
             // Every token from a macro expansion has the span of the macro's name.
             let spelling = source
-                .part_of(statement, span)
+                .statement_part(statement, span)
                 .filter(|text| !statement.from_macro || text.eq_ignore_ascii_case(&cooked()));
             let blank = if tokens.last().is_some_and(|last| last.span.end < span.start) { " " } else { "" };
             let text = format!("{blank}{}", String::from_utf8_lossy(&spelling.unwrap_or_else(cooked)));
             let class = match first {
                 b'-' => b'+',
-                _ if is_in_word(first) => OPERAND,
+                _ if is_in_word(first) => OPERAND_CLASS,
                 _ => first,
             };
             tokens.push(DisplayToken { text, span, class });
@@ -125,9 +125,9 @@ fn tokens(source: &Prescanned, statement: &LogicalStatement, elements: &[Subscri
 }
 
 fn compare(twin: &MarkedStatement, suspect: &MarkedStatement) -> StatementComparison {
-    let mut pairs = align(&twin.tokens[..twin.marked.start], &suspect.tokens[..suspect.marked.start]);
+    let mut pairs = align(&twin.tokens[..twin.marked_tokens.start], &suspect.tokens[..suspect.marked_tokens.start]);
     pairs.push(pair(&twin.marked_text(), &suspect.marked_text(), true));
-    pairs.extend(align(&twin.tokens[twin.marked.end..], &suspect.tokens[suspect.marked.end..]));
+    pairs.extend(align(&twin.tokens[twin.marked_tokens.end..], &suspect.tokens[suspect.marked_tokens.end..]));
     let stencils = twin.marked_element().zip(suspect.marked_element()).and_then(|(left, right)| sketches(left, right));
     let (twin_stencil, suspect_stencil) = stencils.unzip();
     StatementComparison {

@@ -18,7 +18,7 @@ use camfort_syntax::Tree;
 const MAX_REPEATS: usize = 5;
 
 /// Removes copies of findings, which arise where a file is included twice.
-pub(super) fn distinct(mut findings: Vec<Finding>) -> Vec<Finding> {
+pub(super) fn without_duplicates(mut findings: Vec<Finding>) -> Vec<Finding> {
     let mut seen = BTreeSet::new();
     findings.retain(|finding| seen.insert((finding.rule, finding.location.clone(), finding.identity())));
     findings
@@ -51,7 +51,7 @@ pub(super) fn one_rule_per_token(tree: &Tree, mut findings: Vec<Finding>) -> Vec
     let is_part = |inner: &Location, outer: &Location| outer.encloses(inner) && !statements.contains(outer);
     let mut by_line: BTreeMap<(&Path, u32), Vec<usize>> = BTreeMap::new();
     for (index, finding) in findings.iter().enumerate().filter(|(_, finding)| marks_a_token(finding)) {
-        let token = finding.suspect();
+        let token = finding.suspect_location();
         by_line.entry((&token.path, token.start.line)).or_default().push(index);
     }
     let (mut should_keep, mut remarks) = (vec![true; findings.len()], BTreeSet::new());
@@ -61,10 +61,11 @@ pub(super) fn one_rule_per_token(tree: &Tree, mut findings: Vec<Finding>) -> Vec
         });
         let mut survivors: Vec<usize> = Vec::new();
         for index in indices {
-            let (finding, token) = (&findings[index], findings[index].suspect());
+            let (finding, token) = (&findings[index], findings[index].suspect_location());
             let is_rival = |other_finding: &Finding| {
                 other_finding.rule != finding.rule
-                    && (is_part(token, other_finding.suspect()) || is_part(other_finding.suspect(), token))
+                    && (is_part(token, other_finding.suspect_location())
+                        || is_part(other_finding.suspect_location(), token))
             };
             let Some(&rival) =
                 survivors.iter().find(|&&survivor| finding.fix.is_none() && is_rival(&findings[survivor]))
@@ -76,7 +77,7 @@ pub(super) fn one_rule_per_token(tree: &Tree, mut findings: Vec<Finding>) -> Vec
             remarks.extend((finding.severity > Severity::Note).then(|| (rival, finding.message.clone())));
         }
     }
-    remarks.into_iter().for_each(|(index, remark)| findings[index].remark(remark));
+    remarks.into_iter().for_each(|(index, remark)| findings[index].add_remark(remark));
     findings.into_iter().zip(should_keep).filter_map(|(finding, should_keep)| should_keep.then_some(finding)).collect()
 }
 
@@ -130,11 +131,11 @@ fn merge_groups(findings: Vec<Finding>, cause: &dyn Fn(&Finding) -> Option<Flood
             if repeats.iter().any(|repeat| repeat.suggestions != first.suggestions) {
                 first.withhold_replacement("it would correct only some of the places");
             }
-            first.add_repeats(repeats.iter().map(|repeat| repeat.suspect().clone()).collect());
+            first.add_repeats(repeats.iter().map(|repeat| repeat.suspect_location().clone()).collect());
             let names: BTreeSet<String> = repeats.iter().flat_map(|repeat| repeat.subjects.iter().cloned()).collect();
             let names: Vec<&str> = names.difference(&first.subjects).map(String::as_str).collect();
             if !names.is_empty() {
-                first.remark(format!("The same applies to '{}'", names.join("', '")));
+                first.add_remark(format!("The same applies to '{}'", names.join("', '")));
             }
         }
     }

@@ -40,13 +40,13 @@ impl Reporter<'_> {
         let view = file.view;
         let enabled = families.iter().copied().filter(|family| self.levels.is_any_on(family.rules(), view.path()));
         let (parallel, serial): (Vec<_>, Vec<_>) = enabled.partition(|family| family.needs_openmp());
-        findings.extend(self.unsuppressed(file, program, &serial));
+        findings.extend(self.unsuppressed_findings(file, program, &serial));
         findings.extend(match parallel.first().and_then(|_| view.with_openmp()) {
-            Some(with_openmp) => self.unsuppressed(&FileContext::new(&with_openmp), program, &parallel),
-            None => self.unsuppressed(file, program, &parallel),
+            Some(with_openmp) => self.unsuppressed_findings(&FileContext::new(&with_openmp), program, &parallel),
+            None => self.unsuppressed_findings(file, program, &parallel),
         });
         self.levels.apply(&mut findings);
-        let findings = flood::without_consequences(flood::distinct(findings));
+        let findings = flood::without_consequences(flood::without_duplicates(findings));
         let mut findings = flood::one_rule_per_token(view.tree(), findings);
         replacements::withhold_unsafe(view, &mut findings);
         sort_findings(&mut findings);
@@ -62,14 +62,15 @@ impl Reporter<'_> {
         let check = |view: &FileView<'_>| self.findings(&FileContext::new(view), None, &[&twins::Twins], Vec::new());
         let mut findings = findings_in_all_branches(view, &check);
         findings.retain(|finding| {
-            let encloses = |&span: &Span| Location::from_span(view.all_texts(), span).encloses(finding.suspect());
+            let encloses =
+                |&span: &Span| Location::from_span(view.all_texts(), span).encloses(finding.suspect_location());
             twins::RULES.contains(&finding.rule) && statements.iter().any(encloses)
         });
         findings
     }
 
     /// Runs families on a file, and applies the `allow` comments that are active in its configuration.
-    fn unsuppressed(
+    fn unsuppressed_findings(
         self,
         file: &FileContext<'_>,
         program: Option<&ProgramModel>,
@@ -84,7 +85,7 @@ impl Reporter<'_> {
         let mut findings = Vec::new();
         for family in families {
             let mut family_findings = family.check(file);
-            family_findings.retain(|finding| is_lint_rule(finding.rule) && !allowances.silence(finding, None));
+            family_findings.retain(|finding| is_lint_rule(finding.rule) && !allowances.suppress(finding, None));
             sort_findings(&mut family_findings);
             findings.append(&mut family_findings);
         }
@@ -92,7 +93,7 @@ impl Reporter<'_> {
             consequence::lower_harmless(file, program, &mut findings);
         }
         let was_run = |rule: &Rule| is_lint_rule(rule) && families.iter().any(|family| family.rules().contains(&rule));
-        findings.extend(allowances.unused(was_run));
+        findings.extend(allowances.unused_findings(was_run));
         findings
     }
 }
@@ -102,7 +103,7 @@ impl Reporter<'_> {
 fn may_have_twin_findings(view: &FileView<'_>, statements: &[Span]) -> bool {
     let mut untested: BTreeSet<u32> = statements.iter().map(|span| span.start).collect();
     view.configurations().iter().any(|configuration| {
-        let translate = view.all_texts().translation(configuration.texts());
+        let translate = view.all_texts().span_converter(configuration.texts());
         let mut take = |statement: &Statement| {
             let Span { start, end } = translate(statement.span);
             untested.extract_if(start..=end.max(start), |_| true).count() > 0

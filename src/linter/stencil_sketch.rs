@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use camfort_diagnostics::picture::StencilGrid;
 use camfort_source::Span;
-use camfort_syntax::forms::Shifted;
+use camfort_syntax::forms::ShiftedExpression;
 use camfort_syntax::visit::walk_references;
 use camfort_syntax::{Argument, StatementId, Tree};
 
@@ -42,7 +42,7 @@ pub(super) fn elements(tree: &Tree, statement: StatementId) -> Vec<SubscriptedEl
 }
 
 fn variable_and_offset(tree: &Tree, subscript: &Argument) -> Option<(String, i64)> {
-    let Shifted { name, offset, .. } = Shifted::new(subscript.expression()?);
+    let ShiftedExpression { name, offset, .. } = ShiftedExpression::new(subscript.expression()?);
     Some((tree.names.text(name?).to_owned(), offset))
 }
 
@@ -56,7 +56,7 @@ type Sketch = (String, StencilGrid);
 /// either array has no stencil, or if neither has a non-zero offset.
 pub(super) fn sketches(left: MarkedElement<'_>, right: MarkedElement<'_>) -> Option<(Sketch, Sketch)> {
     let has_offset = |dimension: &usize| {
-        let mut elements = same_array(left).chain(same_array(right));
+        let mut elements = elements_of_same_array(left).chain(elements_of_same_array(right));
         elements.any(|element| matches!(element.subscripts.get(*dimension), Some(Some((_, offset))) if *offset != 0))
     };
     let rank = left.0.subscripts.len().min(right.0.subscripts.len());
@@ -66,29 +66,36 @@ pub(super) fn sketches(left: MarkedElement<'_>, right: MarkedElement<'_>) -> Opt
     }
     if dimensions.len() == 1 {
         // A second axis shows in which direction the stencil extends.
-        let can_be_drawn = |dimension: &usize| [left, right].iter().all(|side| axis(*side, *dimension).is_some());
+        let can_be_drawn =
+            |dimension: &usize| [left, right].iter().all(|side| index_variable(*side, *dimension).is_some());
         let second = (0..rank).filter(can_be_drawn).find(|dimension| !dimensions.contains(dimension));
         dimensions.extend(second);
     }
     Some((sketch(left, &dimensions)?, sketch(right, &dimensions)?))
 }
 
-fn same_array<'e>((marked, elements): MarkedElement<'e>) -> impl Iterator<Item = &'e SubscriptedElement> {
+fn elements_of_same_array<'e>((marked, elements): MarkedElement<'e>) -> impl Iterator<Item = &'e SubscriptedElement> {
     elements.iter().filter(move |element| element.array == marked.array)
 }
 
 /// Returns the index variable of a dimension, such as `j` in `a(i,j-1)`, if all references to the array use the same
 /// variable there.
-fn axis<'e>(side: MarkedElement<'e>, dimension: usize) -> Option<&'e str> {
+fn index_variable<'e>(side: MarkedElement<'e>, dimension: usize) -> Option<&'e str> {
     let variable = |element: &'e SubscriptedElement| Some(element.subscripts.get(dimension)?.as_ref()?.0.as_str());
-    variable(side.0).filter(|&name| same_array(side).all(|element| variable(element) == Some(name)))
+    variable(side.0).filter(|&name| elements_of_same_array(side).all(|element| variable(element) == Some(name)))
 }
 
 fn sketch(side: MarkedElement<'_>, dimensions: &BTreeSet<usize>) -> Option<Sketch> {
-    let axes = dimensions.iter().map(|&dimension| axis(side, dimension).map(str::to_owned)).collect::<Option<_>>()?;
+    let axes = dimensions
+        .iter()
+        .map(|&dimension| index_variable(side, dimension).map(str::to_owned))
+        .collect::<Option<_>>()?;
     let offsets = |element: &SubscriptedElement| -> Vec<Option<i64>> {
         dimensions.iter().map(|&dimension| element.subscripts[dimension].as_ref().map(|(_, offset)| *offset)).collect()
     };
     let marked = offsets(side.0).into_iter().collect();
-    Some((side.0.array.clone(), StencilGrid { points: same_array(side).map(offsets).collect(), axes, marked }))
+    Some((
+        side.0.array.clone(),
+        StencilGrid { points: elements_of_same_array(side).map(offsets).collect(), axes, marked_offset: marked },
+    ))
 }

@@ -95,22 +95,22 @@ impl<A: Analysis> AnalysisState<A> {
 
     /// Analyses a file of the project in one preprocessor configuration, the configuration of `view`.
     pub fn analyse(&self, view: &FileView<'_>) -> A::Outcome {
-        self.ask_about(view, |analysis, context| analysis.analyse(view, context))
+        self.query_file(view, |analysis, context| analysis.analyse(view, context))
     }
 
     /// Calls `query` with the analysis and the context for a view's preprocessor configuration.
-    pub fn ask_about<R>(&self, view: &FileView<'_>, query: impl FnOnce(&A, &Context<'_, A::Summary>) -> R) -> R {
-        self.ask(view.project(), view.configuration(), query)
+    pub fn query_file<R>(&self, view: &FileView<'_>, query: impl FnOnce(&A, &Context<'_, A::Summary>) -> R) -> R {
+        self.query(view.project(), view.configuration(), query)
     }
 
     /// Computes and stores the summary of a file, so that the file need not be parsed when a caller needs it.
     pub fn summarise(&self, view: &FileView<'_>) {
         if view.configuration().is_primary() {
-            self.ask_about(view, |_, context| context.summaries.of_view(view));
+            self.query_file(view, |_, context| context.summaries.view_summary(view));
         }
     }
 
-    fn ask<R>(
+    fn query<R>(
         &self,
         project: &Project,
         configuration: &Configuration,
@@ -135,11 +135,11 @@ pub struct Session<'p, A: Analysis> {
 impl<'p, A: Analysis> Session<'p, A> {
     /// Starts a run. The whole-program phases run on the calling thread.
     pub fn new(project: &'p Project, options: A::Options) -> Self {
-        Session::prepared(Collector::new(project), options)
+        Session::with_collector(Collector::new(project), options)
     }
 
     /// Starts a run over the project that `collector` belongs to, and uses `collector` for the whole-program phases.
-    pub fn prepared(mut collector: Collector<'p, '_>, options: A::Options) -> Self {
+    pub fn with_collector(mut collector: Collector<'p, '_>, options: A::Options) -> Self {
         let mut state = AnalysisState::<A>::new(options);
         state.analysis.prepare(&mut collector);
         Session { project: collector.project(), state }
@@ -152,21 +152,21 @@ impl<'p, A: Analysis> Session<'p, A> {
 
     /// Analyses a file in all its preprocessor configurations.
     pub fn analyse(&self, view: &FileView<'_>) -> A::Outcome {
-        A::merge_branches(view, &|view| self.ask_about(view, |analysis, context| analysis.analyse(view, context)))
+        A::merge_branches(view, &|view| self.query_file(view, |analysis, context| analysis.analyse(view, context)))
     }
 
     /// Calls `query` with the analysis and the context for a view's preprocessor configuration.
-    pub fn ask_about<R>(&self, view: &FileView<'_>, query: impl FnOnce(&A, &Context<'_, A::Summary>) -> R) -> R {
-        self.state.ask(self.project, view.configuration(), query)
+    pub fn query_file<R>(&self, view: &FileView<'_>, query: impl FnOnce(&A, &Context<'_, A::Summary>) -> R) -> R {
+        self.state.query(self.project, view.configuration(), query)
     }
 
     /// Calls `query` with the analysis and its context, for a query other than analysing a file.
-    pub fn ask<R>(&self, query: impl FnOnce(&A, &Context<'_, A::Summary>) -> R) -> R {
-        self.state.ask(self.project, &Configuration::default(), query)
+    pub fn query<R>(&self, query: impl FnOnce(&A, &Context<'_, A::Summary>) -> R) -> R {
+        self.state.query(self.project, &Configuration::default(), query)
     }
 }
 
 /// Analyses one file in a new run, which shares no cached results with other runs.
 pub fn analyse<A: Analysis>(view: &FileView<'_>, options: A::Options) -> A::Outcome {
-    Session::<A>::prepared(Collector::with_view(view), options).analyse(view)
+    Session::<A>::with_collector(Collector::with_view(view), options).analyse(view)
 }

@@ -5,7 +5,7 @@
 
 use camfort_project::program::DeclaredArrays;
 use camfort_project::workspace::FileView;
-use camfort_semantics::flow::canonical;
+use camfort_semantics::flow::canonical_symbol;
 use camfort_syntax::{Name, NameTable, Reference, StatementId, StatementKind};
 use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
@@ -48,7 +48,7 @@ impl GlobalInputs {
         for (id, statement) in tree.statements.iter_enumerated() {
             if let StatementKind::Namelist(groups) = &statement.kind {
                 members.extend(groups.iter().flat_map(|group| &group.entities).map(|member| (id, member.name.name)));
-            } else if let StatementKind::Call { procedure } = statement.kind.executed() {
+            } else if let StatementKind::Call { procedure } = statement.kind.executed_statement() {
                 ranks.extend(rank_argument(&tree.names, procedure).map(|name| (id, name)));
             }
         }
@@ -57,7 +57,7 @@ impl GlobalInputs {
         }
         let declared = DeclaredArrays::new(tree, resolved);
         let global_name = |&(id, name): &(StatementId, Name)| {
-            declared.global_name(tree, resolved, canonical(resolved, resolved.symbol_at(id, name)?))
+            declared.global_name(tree, resolved, canonical_symbol(resolved, resolved.symbol_at(id, name)?))
         };
         GlobalInputs {
             namelist_variables: members.iter().filter_map(global_name).collect(),
@@ -115,8 +115,8 @@ fn rank_argument(names: &NameTable, call: &Reference) -> Option<Name> {
     }
     let dummies = ["comm", "rank", "ierror"];
     let mut arguments = call.arguments().enumerate();
-    let (_, rank) =
-        arguments.find(|(position, argument)| argument.dummy(*position, dummies.into_iter(), names) == Some(1))?;
+    let (_, rank) = arguments
+        .find(|(position, argument)| argument.dummy_index(*position, dummies.into_iter(), names) == Some(1))?;
     let variable = rank.reference()?;
     Some(variable.as_name()?.name)
 }

@@ -8,7 +8,7 @@ use camfort_diagnostics::{Allowances, Finding, Levels, Registry, Rule};
 use camfort_project::analysis::{Analysis, Context};
 use camfort_project::program::{Collector, FailureOptions, FileModel, ProgramModel};
 use camfort_project::workspace::{FileView, ResultCache, SummaryLookup};
-use camfort_semantics::procedures::{namelist_read, namelist_symbols};
+use camfort_semantics::procedures::{namelist_symbols, transferred_namelist};
 use camfort_solve::DecisionProcedure;
 use camfort_syntax::{Intent, StatementKind, UnitId};
 
@@ -66,10 +66,16 @@ impl Requires {
 
     /// Returns the findings of the R rules in one configuration of a file, before levels and `allow` comments apply.
     pub fn findings(&self, view: &FileView<'_>, context: &Context<'_, PreconditionSummary>) -> Vec<Finding> {
-        let summary = context.summaries.of_view(view);
+        let summary = context.summaries.view_summary(view);
         let conditions = FileConditions::new(view, &self.program, &context.summaries, &self.conditions, Some(&summary));
-        let unit_findings =
-            |unit| Some(findings::of_unit(view.tree(), unit, &*conditions.outcome(unit)?, &self.options.failures));
+        let unit_findings = |unit| {
+            Some(findings::unit_findings(
+                view.tree(),
+                unit,
+                &*conditions.unit_requirements(unit)?,
+                &self.options.failures,
+            ))
+        };
         conditions.units().into_iter().filter_map(unit_findings).flatten().collect()
     }
 }
@@ -110,11 +116,11 @@ impl Analysis for Requires {
         summaries: &SummaryLookup<'_, PreconditionSummary>,
     ) -> PreconditionSummary {
         let summarise = || FileConditions::new(view, &self.program, summaries, &self.conditions, None).summary();
-        summaries.load_or(self.cache.as_ref(), view, &summarise)
+        summaries.load_or_summarise(self.cache.as_ref(), view, &summarise)
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, PreconditionSummary>) -> RequiresOutcome {
-        let summary = context.summaries.of_view(view);
+        let summary = context.summaries.view_summary(view);
         let conditions = FileConditions::new(view, &self.program, &context.summaries, &self.conditions, Some(&summary));
         let units = conditions.units();
         let callees = |&unit: &UnitId| conditions.calls.callees(unit).into_iter().filter(move |&callee| callee != unit);
@@ -122,21 +128,21 @@ impl Analysis for Requires {
         let mut findings = view.front_end_findings();
         let mut procedures = Vec::new();
         for unit in units {
-            let Some(outcome) = conditions.outcome(unit) else { continue };
-            findings.extend(findings::of_unit(view.tree(), unit, &outcome, &self.options.failures));
+            let Some(outcome) = conditions.unit_requirements(unit) else { continue };
+            findings.extend(findings::unit_findings(view.tree(), unit, &outcome, &self.options.failures));
             let path = view.tree().unit_path(unit);
             let program_unit = &view.tree().units[unit];
             let name = path.rsplit("::").next().unwrap_or_default().to_ascii_lowercase();
             let needs_types = self.options.schema_entry.as_ref() == Some(&name);
             procedures.push(ProcedureRequirements {
                 name,
-                path,
+                qualified_name: path,
                 span: view.tree().statements[program_unit.opening.unwrap_or(program_unit.first)].span,
                 is_outermost: !called_units.contains(&unit),
-                requirements: outcome.procedure.requirements.clone(),
-                undecided: outcome.procedure.undecided.clone(),
-                arguments: if needs_types { arguments(&conditions, unit, &outcome) } else { Vec::new() },
-                groups: if needs_types { groups(&conditions, unit) } else { Vec::new() },
+                requirements: outcome.contract.requirements.clone(),
+                undecided: outcome.contract.undecided.clone(),
+                arguments: if needs_types { input_arguments(&conditions, unit, &outcome) } else { Vec::new() },
+                namelist_groups: if needs_types { namelist_groups(&conditions, unit) } else { Vec::new() },
             });
         }
         let RequireOptions { rules, levels, .. } = &self.options;
@@ -149,25 +155,25 @@ impl Analysis for Requires {
 }
 
 /// Returns the input arguments of a procedure: all arguments except the output-only ones.
-fn arguments(conditions: &FileConditions<'_>, unit: UnitId, outcome: &UnitRequirements) -> Vec<ArgumentRecord> {
+fn input_arguments(conditions: &FileConditions<'_>, unit: UnitId, outcome: &UnitRequirements) -> Vec<ArgumentRecord> {
     let (tree, resolved) = (conditions.calls.procedures.tree, conditions.calls.procedures.resolved);
     let Some(&last) = conditions.calls.procedures.statements(unit).last() else { return Vec::new() };
-    let input_dummies = outcome.procedure.dummies.iter().filter(|dummy| dummy.intent != Some(Intent::Out));
+    let input_dummies = outcome.contract.dummies.iter().filter(|dummy| dummy.intent != Some(Intent::Out));
     let argument = |dummy: &CalleeDummy| {
         let symbol = resolved.symbol_at(last, tree.names.get(&dummy.name)?)?;
-        let type_ = SchemaType::of_variable(resolved, symbol);
+        let type_ = SchemaType::for_variable(resolved, symbol);
         Some(ArgumentRecord { name: dummy.name.clone(), type_, is_optional: dummy.is_optional })
     };
     input_dummies.filter_map(argument).collect()
 }
 
 /// A namelist group: its name, and its variables with their types.
-type Group = (String, Vec<(String, SchemaType)>);
+type NamelistGroup = (String, Vec<(String, SchemaType)>);
 
 /// Returns the namelist groups that a unit reads, directly or through a callee in the same file.
-fn groups(conditions: &FileConditions<'_>, unit: UnitId) -> Vec<Group> {
+fn namelist_groups(conditions: &FileConditions<'_>, unit: UnitId) -> Vec<NamelistGroup> {
     let (tree, resolved) = (conditions.calls.procedures.tree, conditions.calls.procedures.resolved);
-    let mut groups: Vec<Group> = Vec::new();
+    let mut groups: Vec<NamelistGroup> = Vec::new();
     let mut visited_units = BTreeSet::from([unit]);
     let mut pending = vec![unit];
     while let Some(unit) = pending.pop() {
@@ -176,12 +182,12 @@ fn groups(conditions: &FileConditions<'_>, unit: UnitId) -> Vec<Group> {
             if !transfer.operation.is_input() {
                 continue;
             }
-            let Some(group) = namelist_read(tree, resolved, id, transfer) else { continue };
+            let Some(group) = transferred_namelist(tree, resolved, id, transfer) else { continue };
             let name = tree.names.text(group).to_owned();
             if groups.iter().all(|(group_name, _)| *group_name != name) {
                 let variable = |symbol| {
                     let name = tree.names.text(resolved.symbol(symbol).name).to_owned();
-                    (name, SchemaType::of_variable(resolved, symbol))
+                    (name, SchemaType::for_variable(resolved, symbol))
                 };
                 groups.push((name, namelist_symbols(tree, resolved, id, group).into_iter().map(variable).collect()));
             }

@@ -110,7 +110,7 @@ fn record(formula: &Formula, counters: &mut Vec<(u32, String)>) -> ConditionReco
             last: last.as_ref().map(&mut convert),
         },
         Kind::Unknown(_) => ConditionRecord::Unknown { text: text(formula) },
-        Kind::Bound(number) => {
+        Kind::BoundVariable(number) => {
             let name = counters
                 .iter()
                 .rev()
@@ -123,12 +123,13 @@ fn record(formula: &Formula, counters: &mut Vec<(u32, String)>) -> ConditionReco
             name: name.to_string(),
             arguments: arguments.iter().map(|argument| *convert(argument)).collect(),
         },
-        Kind::Arithmetic(operator, left, right) => {
-            ConditionRecord::Operation { operator: sign(*operator), operands: vec![*convert(left), *convert(right)] }
-        }
+        Kind::Arithmetic(operator, left, right) => ConditionRecord::Operation {
+            operator: operator_symbol(*operator),
+            operands: vec![*convert(left), *convert(right)],
+        },
         Kind::Negative(operand) => ConditionRecord::Operation { operator: "-", operands: vec![*convert(operand)] },
         Kind::Compare(relation, left, right) => ConditionRecord::Comparison {
-            relation: relation.relation.sign(),
+            relation: relation.relation.symbol(),
             is_negated: relation.is_negated,
             left: convert(left),
             right: convert(right),
@@ -139,7 +140,7 @@ fn record(formula: &Formula, counters: &mut Vec<(u32, String)>) -> ConditionReco
         Kind::Equivalent(left, right) => ConditionRecord::Equivalent { left: convert(left), right: convert(right) },
         Kind::ForAll(counter, body) => {
             let (first, last, step) = (convert(&counter.first), convert(&counter.last), convert(&counter.step));
-            counters.push((counter.number, counter.name.to_string()));
+            counters.push((counter.id, counter.name.to_string()));
             let body = Box::new(record(body, counters));
             counters.pop();
             ConditionRecord::ForAll { counter: counter.name.to_string(), first, last, step, body }
@@ -147,7 +148,7 @@ fn record(formula: &Formula, counters: &mut Vec<(u32, String)>) -> ConditionReco
     }
 }
 
-fn sign(operator: FormulaOperator) -> &'static str {
+fn operator_symbol(operator: FormulaOperator) -> &'static str {
     match operator {
         FormulaOperator::Add => "+",
         FormulaOperator::Subtract => "-",

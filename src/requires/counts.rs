@@ -31,13 +31,13 @@ impl Additive for RequirementCounts {
 
 impl RequirementCounts {
     /// Returns the counts as text: `9 requirements: 9 exact; 3 left out (1 exact, 2 approximate), which --all shows`.
-    pub fn sentence(&self) -> String {
+    pub fn summary(&self) -> String {
         let mut text = counted(self.shown.total(), "requirement");
         if self.shown.total() > 0 {
-            text += &format!(": {}", self.shown.list());
+            text += &format!(": {}", self.shown.describe());
         }
         if self.omitted.total() > 0 {
-            text += &format!("; {} left out ({}), which --all shows", self.omitted.total(), self.omitted.list());
+            text += &format!("; {} left out ({}), which --all shows", self.omitted.total(), self.omitted.describe());
         }
         text
     }
@@ -63,7 +63,7 @@ impl ExactnessCounts {
     }
 
     /// Lists the counts that are not zero: `9 exact, 2 approximate`.
-    fn list(&self) -> String {
+    fn describe(&self) -> String {
         let labelled_counts = [(self.exact, "exact"), (self.approximate, "approximate"), (self.undecided, "undecided")];
         let parts =
             labelled_counts.iter().filter(|(count, _)| *count > 0).map(|(count, word)| format!("{count} {word}"));

@@ -2,7 +2,7 @@
 
 use camfort_semantics::names::{Resolved, Shape, SymbolId, SymbolType};
 
-use crate::backward::{Type, type_of};
+use crate::backward::{Type, formula_type};
 
 /// A Fortran type, reduced to the properties that JSON Schema can express.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -24,7 +24,7 @@ const MAX_DEPTH: u8 = 6;
 
 impl SchemaType {
     /// Returns the type of a variable.
-    pub fn of_variable(resolved: &Resolved, symbol: SymbolId) -> Self {
+    pub fn for_variable(resolved: &Resolved, symbol: SymbolId) -> Self {
         let variable = resolved.symbol(symbol);
         SchemaType::new(resolved, variable.type_, variable.shape.as_ref(), 0)
     }
@@ -46,7 +46,7 @@ impl SchemaType {
                     table.components.iter().filter(|member| !member.is_procedure).map(component).collect(),
                 )
             }
-            None => ElementType::Intrinsic(type_.map_or(Type::Other, type_of)),
+            None => ElementType::Intrinsic(type_.map_or(Type::Other, formula_type)),
         };
         SchemaType { base, extents: (0..rank).map(extent).collect() }
     }

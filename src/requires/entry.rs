@@ -9,7 +9,7 @@ use serde::Serialize;
 use super::actionable::GlobalInputs;
 use super::condition::ConditionRecord;
 use super::data_type::SchemaType;
-use super::requirement_line::{RequirementLine, source_of_undecided};
+use super::requirement_line::{RequirementLine, undecided_origin_text};
 use crate::backward::text::text;
 use crate::backward::{Requirement, SourceLocation, Undecided};
 
@@ -19,7 +19,7 @@ pub struct ProcedureRequirements {
     /// The procedure's name, in lower case.
     pub name: String,
     /// The qualified name of the unit.
-    pub path: String,
+    pub qualified_name: String,
     /// The span of the procedure's SUBROUTINE, FUNCTION or PROGRAM statement.
     pub span: Span,
     /// Whether no other procedure in the same file calls this procedure.
@@ -32,7 +32,7 @@ pub struct ProcedureRequirements {
     pub arguments: Vec<ArgumentRecord>,
     /// The namelist groups that the procedure reads, each with its variables. The list is empty unless a schema of this
     /// procedure was requested.
-    pub groups: Vec<(String, Vec<(String, SchemaType)>)>,
+    pub namelist_groups: Vec<(String, Vec<(String, SchemaType)>)>,
 }
 
 /// An input argument of a procedure.
@@ -65,30 +65,32 @@ impl Entry for RequirementsEntry<'_> {
     }
 
     fn unit(&self) -> &str {
-        &self.procedure.path
+        &self.procedure.qualified_name
     }
 
     fn lines(&self, _: &SourceTexts, palette: &Palette) -> Vec<String> {
         let Palette { faint, good, .. } = palette;
-        let requirement_lines = RequirementLine::all(&self.requirements);
+        let requirement_lines = RequirementLine::group(&self.requirements);
         let texts: Vec<String> = requirement_lines.iter().map(RequirementLine::condition).collect();
-        let width = texts.iter().map(|text| text.chars().count()).filter(|&width| width <= WIDEST).max().unwrap_or(0);
+        let width =
+            texts.iter().map(|text| text.chars().count()).filter(|&width| width <= MAX_PADDED_WIDTH).max().unwrap_or(0);
         let line = |(text, requirement_line): (&String, &RequirementLine<'_>)| {
             let padding = " ".repeat(width.saturating_sub(text.chars().count()));
-            format!("{faint}={faint:#} {good}{text}{good:#}{padding}  {}", requirement_line.source())
+            format!("{faint}={faint:#} {good}{text}{good:#}{padding}  {}", requirement_line.origin_text())
         };
         let undecided =
-            self.undecided.iter().map(|failure| format!("{faint}={faint:#} {}", source_of_undecided(failure)));
+            self.undecided.iter().map(|failure| format!("{faint}={faint:#} {}", undecided_origin_text(failure)));
         texts.iter().zip(&requirement_lines).map(line).chain(undecided).collect()
     }
 
     fn sentences(&self) -> Vec<(Span, String)> {
         let name = &self.procedure.name;
-        let requirement_lines = RequirementLine::all(&self.requirements);
-        let sentences =
-            requirement_lines.iter().map(|line| format!("{name} requires {}  {}", line.condition(), line.source()));
+        let requirement_lines = RequirementLine::group(&self.requirements);
+        let sentences = requirement_lines
+            .iter()
+            .map(|line| format!("{name} requires {}  {}", line.condition(), line.origin_text()));
         let undecided = self.undecided.iter();
-        let undecided = undecided.map(|failure| format!("{name} requires what is {}", source_of_undecided(failure)));
+        let undecided = undecided.map(|failure| format!("{name} requires what is {}", undecided_origin_text(failure)));
         sentences.chain(undecided).map(|sentence| (self.procedure.span, sentence)).collect()
     }
 
@@ -97,7 +99,7 @@ impl Entry for RequirementsEntry<'_> {
         ProcedureRecord {
             path: path_text(&texts.root().path),
             procedure: &self.procedure.name,
-            unit: &self.procedure.path,
+            unit: &self.procedure.qualified_name,
             span: SpanRecord::new(texts, self.procedure.span),
             is_outermost: self.procedure.is_outermost,
             requirements: self.procedure.requirements.iter().map(record).collect(),
@@ -107,7 +109,7 @@ impl Entry for RequirementsEntry<'_> {
 }
 
 /// The maximum width to which conditions are padded so that the locations after them line up.
-const WIDEST: usize = 60;
+const MAX_PADDED_WIDTH: usize = 60;
 
 /// A procedure with its requirements.
 #[derive(Serialize, Debug)]
@@ -157,19 +159,19 @@ struct RequirementRecord<'p> {
 
 impl<'p> RequirementRecord<'p> {
     fn new(requirement: &'p Requirement, inputs: &GlobalInputs) -> Self {
-        let visible_condition = requirement.shown();
-        let unknown = requirement.condition.unknown();
+        let visible_condition = requirement.displayed_condition();
+        let unknown = requirement.condition.first_unknown();
         RequirementRecord {
             text: text(&visible_condition),
             condition: ConditionRecord::new(&visible_condition),
-            at: PlaceRecord::new(&requirement.at),
+            at: PlaceRecord::new(&requirement.location),
             message: requirement.message.as_deref(),
-            via: requirement.via.iter().map(PlaceRecord::new).collect(),
+            via: requirement.call_chain.iter().map(PlaceRecord::new).collect(),
             exact: unknown.is_none(),
             actionable: inputs.is_actionable(&requirement.condition),
             because: unknown.map(|unknown| CauseRecord {
-                at: PlaceRecord::new(&unknown.place),
-                value: Some(unknown.shown.to_string()).filter(|value| !value.is_empty()),
+                at: PlaceRecord::new(&unknown.location),
+                value: Some(unknown.display_name.to_string()).filter(|value| !value.is_empty()),
             }),
         }
     }
@@ -193,9 +195,9 @@ struct GivenUpRecord<'p> {
 impl<'p> GivenUpRecord<'p> {
     fn new(undecided: &'p Undecided) -> Self {
         GivenUpRecord {
-            at: PlaceRecord::new(&undecided.at),
+            at: PlaceRecord::new(&undecided.location),
             message: undecided.message.as_deref(),
-            via: undecided.via.iter().map(PlaceRecord::new).collect(),
+            via: undecided.call_chain.iter().map(PlaceRecord::new).collect(),
             reason: undecided.reason.text(),
         }
     }

@@ -10,10 +10,15 @@ use super::rules;
 use crate::backward::{self, Kind, Requirement, SourceLocation, UnitRequirements, VariableRoot};
 
 /// Returns the findings of a unit.
-pub(super) fn of_unit(tree: &Tree, unit: UnitId, outcome: &UnitRequirements, options: &FailureOptions) -> Vec<Finding> {
-    let is_fatal = options.fatal_procedure(&outcome.procedure.name).is_some();
+pub(super) fn unit_findings(
+    tree: &Tree,
+    unit: UnitId,
+    outcome: &UnitRequirements,
+    options: &FailureOptions,
+) -> Vec<Finding> {
+    let is_fatal = options.fatal_procedure(&outcome.contract.name).is_some();
     let mut findings = if is_fatal { Vec::new() } else { certain_failures(tree, unit, outcome) };
-    findings.extend(undocumented(tree, unit, outcome));
+    findings.extend(undocumented_findings(tree, unit, outcome));
     findings
 }
 
@@ -21,74 +26,79 @@ pub(super) fn of_unit(tree: &Tree, unit: UnitId, outcome: &UnitRequirements, opt
 fn certain_failures(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Vec<Finding> {
     let mut findings = Vec::new();
     let texts = &tree.source.texts;
-    let is_meant_to_stop = outcome.procedure.only_reports && outcome.never_returns;
+    let is_meant_to_stop = outcome.contract.only_reports && outcome.never_returns;
     for call in &outcome.failing_calls {
         // An error handler may do more than report: it may count warnings, or return a status if asked to.
         let raises_error =
             call.has_message && call.requirements.iter().any(|requirement| requirement.condition.is_logical(false));
-        let is_intended =
-            if call.is_conditional { call.is_report || raises_error } else { is_meant_to_stop && raises_error };
+        let is_intended = if call.is_conditional {
+            call.callee_only_reports || raises_error
+        } else {
+            is_meant_to_stop && raises_error
+        };
         if is_intended || call.is_unavoidable {
             continue;
         }
         let location = Location::from_span(texts, tree.statements[call.statement].span);
         let mut finding =
             Finding::new(&rules::CALL_ALWAYS_FAILS, location.clone(), "The call always stops the program");
-        call.callee.iter().for_each(|callee| finding.concerns(callee));
+        call.callee.iter().for_each(|callee| finding.add_subject(callee));
         finding.marks.push(Mark { location, label: "never returns".to_owned(), is_primary: true });
-        finding.notes.extend(call.requirements.iter().map(|requirement| Note::Remark(needed(requirement))));
+        finding
+            .notes
+            .extend(call.requirements.iter().map(|requirement| Note::Remark(describe_requirement(requirement))));
         if call.is_conditional && call.has_message {
-            finding.lower(FailureReason::ErrorHandler);
+            finding.lower_severity(FailureReason::ErrorHandler);
         }
         findings.push(finding);
     }
     let Some(opening) = tree.units[unit].opening else { return findings };
     let location = Location::from_span(texts, tree.statements[opening].span);
-    if outcome.never_returns && !outcome.procedure.only_reports && outcome.failing_calls.is_empty() {
-        let name = &outcome.procedure.name;
+    if outcome.never_returns && !outcome.contract.only_reports && outcome.failing_calls.is_empty() {
+        let name = &outcome.contract.name;
         let message = if name.is_empty() {
             "The program fails for every input".to_owned()
         } else {
             format!("'{name}' never returns: it stops the program for every input")
         };
         let mut finding = Finding::new(&rules::NEVER_RETURNS, location.clone(), message);
-        finding.concerns(name);
+        finding.add_subject(name);
         finding.marks.push(Mark { location, label: "never returns".to_owned(), is_primary: true });
-        finding
-            .notes
-            .extend(outcome.procedure.requirements.iter().map(|requirement| Note::Remark(needed(requirement))));
+        finding.notes.extend(
+            outcome.contract.requirements.iter().map(|requirement| Note::Remark(describe_requirement(requirement))),
+        );
         findings.push(finding);
     }
     findings
 }
 
 /// Describes a requirement in a sentence.
-fn needed(requirement: &Requirement) -> String {
-    let text = backward::text::text(&requirement.shown());
+fn describe_requirement(requirement: &Requirement) -> String {
+    let text = backward::text::text(&requirement.displayed_condition());
     let message = requirement.message.as_ref().map(|message| format!(" \"{message}\"")).unwrap_or_default();
     let description = match requirement.condition.kind() {
         Kind::Logical(false) => "stops".to_owned(),
         _ => format!("requires {text}, or stops"),
     };
-    format!("{description} at {}{message}", place(&requirement.at))
+    format!("{description} at {}{message}", format_location(&requirement.location))
 }
 
 /// Formats a location as `file:line`.
-pub(super) fn place(location: &SourceLocation) -> String {
+pub(super) fn format_location(location: &SourceLocation) -> String {
     format!("{}:{}", location.file.display(), location.line)
 }
 
 /// Reports the dummy arguments that have a requirement but are not mentioned in the procedure's comments.
-fn undocumented(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Vec<Finding> {
+fn undocumented_findings(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Vec<Finding> {
     let mut findings = Vec::new();
     let Some(opening) = tree.units[unit].opening else { return findings };
     let mut comments: Option<String> = None;
-    for (position, dummy) in outcome.procedure.dummies.iter().enumerate() {
+    for (position, dummy) in outcome.contract.dummies.iter().enumerate() {
         let root = VariableRoot::Dummy(u32::try_from(position).unwrap_or(u32::MAX));
         let concerns_dummy = |requirement: &&Requirement| {
-            requirement.condition.unknown().is_none() && requirement.condition.mentions(&root)
+            requirement.condition.first_unknown().is_none() && requirement.condition.mentions(&root)
         };
-        let Some(requirement) = outcome.procedure.requirements.iter().find(concerns_dummy) else { continue };
+        let Some(requirement) = outcome.contract.requirements.iter().find(concerns_dummy) else { continue };
         let comments = comments.get_or_insert_with(|| comments_of(tree, unit));
         let is_mentioned = comments
             .split(|letter: char| !(letter.is_ascii_alphanumeric() || letter == '_'))
@@ -99,8 +109,8 @@ fn undocumented(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Vec<Fi
         let location = Location::from_span(&tree.source.texts, tree.statements[opening].span);
         let message = format!("No comment documents the requirement on '{}'", dummy.name);
         let mut finding = Finding::new(&rules::REQUIREMENT_UNDOCUMENTED, location, message);
-        finding.concerns(&dummy.name);
-        finding.notes.push(Note::Remark(needed(requirement)));
+        finding.add_subject(&dummy.name);
+        finding.notes.push(Note::Remark(describe_requirement(requirement)));
         findings.push(finding);
     }
     findings

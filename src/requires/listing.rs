@@ -18,26 +18,26 @@ pub struct RequirementSelection {
     pub entry: Option<String>,
     /// Whether procedures that have a caller in their own file are listed in full, like procedures without such a
     /// caller.
-    pub inner_procedures: bool,
+    pub lists_inner_procedures: bool,
     /// Whether to list also the requirements that no caller or user can act on.
-    pub all: bool,
+    pub lists_all: bool,
     /// Whether to list the failure points whose condition could not be computed.
-    pub undecided: bool,
+    pub lists_undecided: bool,
 }
 
 impl RequirementSelection {
     /// Returns the entries for the procedures of a file, and the counts of their printed and omitted requirements.
     pub fn entries<'p>(&self, outcome: &'p RequiresOutcome) -> (Vec<RequirementsEntry<'p>>, RequirementCounts) {
         let inputs = &*outcome.inputs;
-        let passed_on = passed_on(&outcome.procedures, inputs);
+        let passed_on = covered_by_callers(&outcome.procedures, inputs);
         let is_wanted =
             |procedure: &&ProcedureRequirements| self.entry.as_ref().is_none_or(|entry| *entry == procedure.name);
         let (mut entries, mut counts) = (Vec::new(), RequirementCounts::default());
         for procedure in outcome.procedures.iter().filter(is_wanted) {
-            let is_listed = self.entry.is_some() || self.inner_procedures || procedure.is_outermost;
+            let is_listed = self.entry.is_some() || self.lists_inner_procedures || procedure.is_outermost;
             let mut requirements = Vec::new();
             for requirement in &procedure.requirements {
-                let Requirement { condition, at: location, via: call_chain, .. } = requirement;
+                let Requirement { condition, location, call_chain, .. } = requirement;
                 let is_actionable = inputs.is_actionable(condition);
                 // A check of a namelist concerns the user, even if it becomes approximate in the callers.
                 let is_uncovered_namelist_check = || {
@@ -48,7 +48,7 @@ impl RequirementSelection {
                 if !is_listed && !is_uncovered_namelist_check() {
                     continue;
                 }
-                if is_actionable || self.all {
+                if is_actionable || self.lists_all {
                     counts.shown.add_requirement(requirement);
                     requirements.push(requirement);
                 } else {
@@ -56,7 +56,7 @@ impl RequirementSelection {
                 }
             }
             let mut undecided = procedure.undecided.as_slice();
-            if self.undecided {
+            if self.lists_undecided {
                 counts.shown.undecided += undecided.len();
             } else {
                 counts.omitted.undecided += std::mem::take(&mut undecided).len();
@@ -68,9 +68,12 @@ impl RequirementSelection {
 }
 
 /// Returns the failure points, each with its chain of calls, that an actionable requirement of a caller already covers.
-fn passed_on<'p>(procedures: &'p [ProcedureRequirements], inputs: &GlobalInputs) -> FxHashSet<FailurePath<'p>> {
+fn covered_by_callers<'p>(
+    procedures: &'p [ProcedureRequirements],
+    inputs: &GlobalInputs,
+) -> FxHashSet<FailurePath<'p>> {
     let mut paths = FxHashSet::default();
-    for Requirement { condition, at: location, via: call_chain, .. } in
+    for Requirement { condition, location, call_chain, .. } in
         procedures.iter().flat_map(|procedure| &procedure.requirements)
     {
         if inputs.is_actionable(condition) {

@@ -4,7 +4,7 @@
 use std::collections::HashMap;
 use std::ops::RangeInclusive;
 
-use super::findings::place;
+use super::findings::format_location;
 use crate::backward::text::text;
 use crate::backward::{Formula, Kind, Requirement, SourceLocation, Undecided};
 
@@ -13,11 +13,11 @@ use crate::backward::{Formula, Kind, Requirement, SourceLocation, Undecided};
 const MAX_LENGTH: usize = 80;
 
 /// The maximum printed length of a condition, if its failure point has no other condition.
-const MAX_ALONE_LENGTH: usize = 400;
+const MAX_SOLE_CONDITION_LENGTH: usize = 400;
 
 /// The key that groups requirements into a line: exactness, the condition if it is printed, the failure point and the
 /// message.
-type Key<'p> = (bool, Option<String>, &'p SourceLocation, Option<&'p str>);
+type LineKey<'p> = (bool, Option<String>, &'p SourceLocation, Option<&'p str>);
 
 /// One line of a listing.
 #[derive(Debug)]
@@ -29,35 +29,39 @@ pub(super) struct RequirementLine<'p> {
     /// print.
     condition: Option<String>,
     /// The smallest and largest number of atomic conditions among the conditions that are not printed.
-    parts: RangeInclusive<usize>,
+    atom_counts: RangeInclusive<usize>,
 }
 
 impl<'p> RequirementLine<'p> {
     /// Groups requirements into printed lines. The lines are ordered by their first requirement.
-    pub(super) fn all(requirements: &[&'p Requirement]) -> Vec<RequirementLine<'p>> {
+    pub(super) fn group(requirements: &[&'p Requirement]) -> Vec<RequirementLine<'p>> {
         let mut lines: Vec<RequirementLine<'p>> = Vec::new();
-        let mut line_indices: HashMap<Key<'_>, usize> = HashMap::new();
+        let mut line_indices: HashMap<LineKey<'_>, usize> = HashMap::new();
         for &requirement in requirements {
-            let formula = requirement.shown();
-            let condition = format!("{}{}", text(&formula), left_out(&requirement.condition, &formula));
+            let formula = requirement.displayed_condition();
+            let condition = format!("{}{}", text(&formula), omission_suffix(&requirement.condition, &formula));
             let is_exact = !requirement.condition.has_unknown();
             let length = condition.chars().count();
             let is_printed = is_exact || length <= MAX_LENGTH;
-            let parts = parts(&formula);
-            let key =
-                (is_exact, is_printed.then(|| condition.clone()), &requirement.at, requirement.message.as_deref());
+            let parts = atom_count(&formula);
+            let key = (
+                is_exact,
+                is_printed.then(|| condition.clone()),
+                &requirement.location,
+                requirement.message.as_deref(),
+            );
             let index = *line_indices.entry(key).or_insert(lines.len());
             match lines.get_mut(index) {
                 Some(line) => {
                     line.requirements.push(requirement);
-                    line.parts = *line.parts.start().min(&parts)..=*line.parts.end().max(&parts);
+                    line.atom_counts = *line.atom_counts.start().min(&parts)..=*line.atom_counts.end().max(&parts);
                     // The condition is no longer the only one at its stop.
                     line.condition = line.condition.take().filter(|_| is_printed);
                 }
                 None => lines.push(RequirementLine {
                     requirements: vec![requirement],
-                    condition: Some(condition).filter(|_| is_printed || length <= MAX_ALONE_LENGTH),
-                    parts: parts..=parts,
+                    condition: Some(condition).filter(|_| is_printed || length <= MAX_SOLE_CONDITION_LENGTH),
+                    atom_counts: parts..=parts,
                 }),
             }
         }
@@ -69,7 +73,7 @@ impl<'p> RequirementLine<'p> {
         if let Some(condition) = &self.condition {
             return condition.clone();
         }
-        let (minimum, maximum) = (self.parts.start(), self.parts.end());
+        let (minimum, maximum) = (self.atom_counts.start(), self.atom_counts.end());
         let parts =
             if minimum == maximum { format!("{minimum} terms") } else { format!("{minimum} to {maximum} terms") };
         match self.requirements.len() {
@@ -80,28 +84,27 @@ impl<'p> RequirementLine<'p> {
 
     /// Formats the part of the line after the condition: whether the condition is exact, and the failure's location,
     /// message and call paths.
-    pub(super) fn source(&self) -> String {
-        let Some(Requirement { condition, at: location, message, via: call_chain, .. }) = self.requirements.first()
-        else {
+    pub(super) fn origin_text(&self) -> String {
+        let Some(Requirement { condition, location, message, call_chain, .. }) = self.requirements.first() else {
             return String::new();
         };
-        let unknown = condition.unknown();
+        let unknown = condition.first_unknown();
         let exactness = if unknown.is_some() { "approx." } else { "exact" };
-        let mut text = format!("{exactness:7} {}", failing_place(location, message.as_deref(), call_chain));
+        let mut text = format!("{exactness:7} {}", format_failure_point(location, message.as_deref(), call_chain));
         match self.requirements.len() - 1 {
             0 => {}
             1 => text += " and one other path",
             other_count => text += &format!(" and {other_count} other paths"),
         }
         if let Some(unknown) = unknown {
-            let effect = match unknown.shown.is_empty() {
+            let effect = match unknown.display_name.is_empty() {
                 true => "decides the path".to_owned(),
-                false => format!("may change '{}'", unknown.shown),
+                false => format!("may change '{}'", unknown.display_name),
             };
-            let line = unknown.place.line;
-            match unknown.place.file == location.file {
+            let line = unknown.location.line;
+            match unknown.location.file == location.file {
                 true => text += &format!("  (line {line} {effect})"),
-                false => text += &format!("  ({} {effect})", place(&unknown.place)),
+                false => text += &format!("  ({} {effect})", format_location(&unknown.location)),
             }
         }
         text
@@ -109,7 +112,7 @@ impl<'p> RequirementLine<'p> {
 }
 
 /// Returns the suffix ` .or. ?` or ` .and. ?` if `visible_condition` omits operands of `condition`, and otherwise an empty string.
-fn left_out(condition: &Formula, visible_condition: &Formula) -> &'static str {
+fn omission_suffix(condition: &Formula, visible_condition: &Formula) -> &'static str {
     match condition.kind() {
         Kind::Any(_) if condition != visible_condition => " .or. ?",
         Kind::All(_) if condition != visible_condition => " .and. ?",
@@ -118,30 +121,30 @@ fn left_out(condition: &Formula, visible_condition: &Formula) -> &'static str {
 }
 
 /// Counts the atomic conditions in a condition.
-fn parts(condition: &Formula) -> usize {
+fn atom_count(condition: &Formula) -> usize {
     match condition.kind() {
-        Kind::All(inner) | Kind::Any(inner) => inner.iter().map(parts).sum(),
-        Kind::Not(inner) => parts(inner),
-        Kind::Equivalent(left, right) => parts(left) + parts(right),
-        Kind::ForAll(_, body) => parts(body),
+        Kind::All(inner) | Kind::Any(inner) => inner.iter().map(atom_count).sum(),
+        Kind::Not(inner) => atom_count(inner),
+        Kind::Equivalent(left, right) => atom_count(left) + atom_count(right),
+        Kind::ForAll(_, body) => atom_count(body),
         _ => 1,
     }
 }
 
 /// Returns the location, message, call path and reason of an undecided failure point.
-pub(super) fn source_of_undecided(undecided: &Undecided) -> String {
-    let Undecided { at: location, message, via: call_chain, reason } = undecided;
-    format!("undecided  {}  ({})", failing_place(location, message.as_deref(), call_chain), reason.text())
+pub(super) fn undecided_origin_text(undecided: &Undecided) -> String {
+    let Undecided { location, message, call_chain, reason } = undecided;
+    format!("undecided  {}  ({})", format_failure_point(location, message.as_deref(), call_chain), reason.text())
 }
 
 /// Formats a failure point, its message, and the calls that lead to it.
-fn failing_place(location: &SourceLocation, message: Option<&str>, call_chain: &[SourceLocation]) -> String {
-    let mut text = place(location);
+fn format_failure_point(location: &SourceLocation, message: Option<&str>, call_chain: &[SourceLocation]) -> String {
+    let mut text = format_location(location);
     if let Some(message) = message {
         text += &format!("  \"{message}\"");
     }
     if !call_chain.is_empty() {
-        let calls: Vec<String> = call_chain.iter().map(place).collect();
+        let calls: Vec<String> = call_chain.iter().map(format_location).collect();
         text += &format!("  via {}", calls.join(", "));
     }
     text

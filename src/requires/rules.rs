@@ -6,7 +6,7 @@ use camfort_diagnostics::{Example, Harm, Level, Rule};
 pub(super) const ALL: &[&Rule] = &[&CALL_ALWAYS_FAILS, &NEVER_RETURNS, &REQUIREMENT_UNDOCUMENTED];
 
 /// The defaults of the R rules.
-const OF_REQUIREMENTS: Rule = Rule { commands: &["requires"], ..Rule::DEFAULT };
+const REQUIREMENT_RULE: Rule = Rule { commands: &["requires"], ..Rule::DEFAULT };
 
 /// The rule R001, `call-always-fails`.
 pub static CALL_ALWAYS_FAILS: Rule = Rule {
@@ -59,7 +59,7 @@ subroutine reserve(count)
 end subroutine
 ",
     ),
-    ..OF_REQUIREMENTS
+    ..REQUIREMENT_RULE
 };
 
 /// The rule R002, `never-returns`.
@@ -97,7 +97,7 @@ subroutine half(n, m)
 end subroutine
 ",
     ),
-    ..OF_REQUIREMENTS
+    ..REQUIREMENT_RULE
 };
 
 /// The rule R003, `requirement-undocumented`.
@@ -132,5 +132,5 @@ subroutine reserve(count)
 end subroutine
 ",
     ),
-    ..OF_REQUIREMENTS
+    ..REQUIREMENT_RULE
 };

@@ -17,7 +17,7 @@ use crate::backward::{
 
 /// Builds the schema of a procedure's input. With `approximate`, inexact requirements are included.
 pub fn schema(procedure: &ProcedureRequirements, approximate: bool) -> Value {
-    let groups = &procedure.groups;
+    let groups = &procedure.namelist_groups;
     let names = PropertyNames { procedure };
     let mut properties = Map::new();
     let mut required: Vec<Value> = Vec::new();
@@ -31,7 +31,9 @@ pub fn schema(procedure: &ProcedureRequirements, approximate: bool) -> Value {
         let mut group_properties = Map::new();
         for (variable, type_) in variables {
             let mut variable_schema = type_schema(type_);
-            if let (Some(default), Value::Object(keywords)) = (names.default(name, variable), &mut variable_schema) {
+            if let (Some(default), Value::Object(keywords)) =
+                (names.default_value(name, variable), &mut variable_schema)
+            {
                 keywords.insert("default".to_owned(), default);
             }
             group_properties.insert(variable.clone(), variable_schema);
@@ -39,9 +41,11 @@ pub fn schema(procedure: &ProcedureRequirements, approximate: bool) -> Value {
         properties.insert(name.clone(), json!({ "type": "object", "properties": group_properties }));
         required.push(name.clone().into());
     }
-    let included =
-        procedure.requirements.iter().filter(|requirement| approximate || requirement.condition.unknown().is_none());
-    let conditions: Vec<Value> = included.map(|requirement| names.requirement(requirement)).collect();
+    let included = procedure
+        .requirements
+        .iter()
+        .filter(|requirement| approximate || requirement.condition.first_unknown().is_none());
+    let conditions: Vec<Value> = included.map(|requirement| names.requirement_schema(requirement)).collect();
     let mut document = json!({
         "$schema": "https://json-schema.org/draft/2020-12/schema",
         "title": procedure.name,
@@ -85,7 +89,7 @@ struct PropertyNames<'p> {
 }
 
 /// The path to a value in the JSON document that the schema describes.
-struct Path {
+struct PropertyPath {
     /// The names of the nested JSON properties that lead to the value, outermost first.
     steps: Vec<String>,
     /// The value that the namelist variable has before the READ, if that value is constant.
@@ -94,12 +98,12 @@ struct Path {
 
 impl PropertyNames<'_> {
     /// Converts a requirement to a schema.
-    fn requirement(&self, requirement: &Requirement) -> Value {
-        let condition = requirement.shown();
+    fn requirement_schema(&self, requirement: &Requirement) -> Value {
+        let condition = requirement.displayed_condition();
         let mut left = Vec::new();
         let mut schemas = Vec::new();
         for part in condition.conjuncts() {
-            match self.schema(part, false) {
+            match self.condition_schema(part, false) {
                 Some(schema) => schemas.push(schema),
                 None => left.push(part.clone()),
             }
@@ -121,46 +125,49 @@ impl PropertyNames<'_> {
 
     /// Converts a condition to a JSON Schema, or returns `None` if no schema keyword can express the condition.
     /// `is_alternative` is set inside a disjunction, where an absent value must not satisfy the schema.
-    fn schema(&self, condition: &Formula, is_alternative: bool) -> Option<Value> {
+    fn condition_schema(&self, condition: &Formula, is_alternative: bool) -> Option<Value> {
         match condition.kind() {
             Kind::Logical(true) => Some(json!({})),
             Kind::Logical(false) => Some(json!({ "not": {} })),
             Kind::All(parts) => {
                 // An omitted part counts as true.
-                let schemas: Vec<Value> = parts.iter().filter_map(|part| self.schema(part, is_alternative)).collect();
+                let schemas: Vec<Value> =
+                    parts.iter().filter_map(|part| self.condition_schema(part, is_alternative)).collect();
                 (!schemas.is_empty()).then(|| json!({ "allOf": schemas }))
             }
-            Kind::Any(parts) => self.alternatives(parts),
+            Kind::Any(parts) => self.disjunction_schema(parts),
             Kind::Equivalent(left, right) => {
                 let both_true = all([left.clone(), right.clone()]);
                 let both_false = all([not(left), not(right)]);
-                self.schema(&any([both_true, both_false]), is_alternative)
+                self.condition_schema(&any([both_true, both_false]), is_alternative)
             }
             Kind::Not(inner) => match inner.kind() {
                 Kind::Call(name, arguments) if &**name == "present" => {
                     let path = self.path(arguments.first()?)?;
                     Some(json!({ "not": { "required": path.steps } }))
                 }
-                _ => self.value(inner, json!({ "const": false }), is_alternative, |value| value.is_logical(false)),
+                _ => {
+                    self.value_schema(inner, json!({ "const": false }), is_alternative, |value| value.is_logical(false))
+                }
             },
             Kind::Call(name, arguments) => match (&**name, arguments.as_slice()) {
                 ("present", [argument]) => Some(json!({ "required": self.path(argument)?.steps })),
-                ("all", [mask]) => self.elements(mask),
+                ("all", [mask]) => self.elements_schema(mask),
                 _ => None,
             },
             Kind::ForAll(counter, body) => {
                 let section = crate::backward::as_section(counter, body)?;
-                self.elements(&section)
+                self.elements_schema(&section)
             }
-            Kind::Compare(relation, left, right) => self.comparison(*relation, left, right, is_alternative),
+            Kind::Compare(relation, left, right) => self.comparison_schema(*relation, left, right, is_alternative),
             Kind::Value(_) | Kind::Input(_) | Kind::Component(..) => {
-                self.value(condition, json!({ "const": true }), is_alternative, |value| value.is_logical(true))
+                self.value_schema(condition, json!({ "const": true }), is_alternative, |value| value.is_logical(true))
             }
             Kind::Integer(_)
             | Kind::Real(_)
             | Kind::Text(_)
             | Kind::Unknown(_)
-            | Kind::Bound(_)
+            | Kind::BoundVariable(_)
             | Kind::Element(..)
             | Kind::Substring(..)
             | Kind::Array(_)
@@ -170,30 +177,30 @@ impl PropertyNames<'_> {
     }
 
     /// Converts a disjunction to JSON Schema, merging the alternatives that compare one value with strings.
-    fn alternatives(&self, parts: &[Formula]) -> Option<Value> {
+    fn disjunction_schema(&self, parts: &[Formula]) -> Option<Value> {
         let mut schemas: Vec<Value> = Vec::new();
         let mut merged_values: Vec<Formula> = Vec::new();
         for part in parts {
-            if let Some(value) = equal_constant(part) {
+            if let Some(value) = compared_operand(part) {
                 if merged_values.contains(value) {
                     continue;
                 }
                 let equalities: Vec<&Formula> =
-                    parts.iter().filter(|candidate| equal_constant(candidate) == Some(value)).collect();
+                    parts.iter().filter(|candidate| compared_operand(candidate) == Some(value)).collect();
                 if equalities.len() > 1 {
                     merged_values.push(value.clone());
                     let constants: Option<Vec<Value>> = equalities.iter().map(|part| right_constant(part)).collect();
                     let is_satisfied_by = |default: &Formula| equalities.iter().any(|part| holds_for(part, default));
-                    schemas.push(self.value(value, json!({ "enum": constants? }), true, is_satisfied_by)?);
+                    schemas.push(self.value_schema(value, json!({ "enum": constants? }), true, is_satisfied_by)?);
                     continue;
                 }
             }
-            schemas.push(self.schema(part, true)?);
+            schemas.push(self.condition_schema(part, true)?);
         }
         Some(if schemas.len() == 1 { schemas.remove(0) } else { json!({ "anyOf": schemas }) })
     }
 
-    fn comparison(
+    fn comparison_schema(
         &self,
         signed_relation: SignedRelation,
         left: &Formula,
@@ -202,9 +209,9 @@ impl PropertyNames<'_> {
     ) -> Option<Value> {
         let relation = signed_relation.without_nan();
         if let Kind::Call(name, arguments) = left.kind() {
-            return self.comparison_of_call(relation, name, arguments, right, is_alternative);
+            return self.call_comparison_schema(relation, name, arguments, right, is_alternative);
         }
-        let constant = constant(right, left.type_())?;
+        let constant = constant_to_json(right, left.type_())?;
         let schema = match relation {
             RelationalOperator::Equal => json!({ "const": constant }),
             RelationalOperator::NotEqual => json!({ "not": { "const": constant } }),
@@ -214,13 +221,14 @@ impl PropertyNames<'_> {
             RelationalOperator::Greater => json!({ "exclusiveMinimum": constant }),
             RelationalOperator::GreaterEqual => json!({ "minimum": constant }),
         };
-        let is_satisfied_by =
-            |default: &Formula| build::comparison(signed_relation, default.clone(), right.clone()).is_logical(true);
-        self.value(left, schema, is_alternative, is_satisfied_by)
+        let is_satisfied_by = |default: &Formula| {
+            build::signed_comparison(signed_relation, default.clone(), right.clone()).is_logical(true)
+        };
+        self.value_schema(left, schema, is_alternative, is_satisfied_by)
     }
 
     /// Converts a comparison such as `size(a) > 2`, between an intrinsic function and a number, to a JSON Schema.
-    fn comparison_of_call(
+    fn call_comparison_schema(
         &self,
         relation: RelationalOperator,
         name: &str,
@@ -233,34 +241,34 @@ impl PropertyNames<'_> {
         let negated_bound = || build::negative(right.clone());
         let items = |relation| {
             let mask = Formula::new(Kind::Compare(SignedRelation::plain(relation), operand.clone(), right.clone()));
-            self.elements(&mask)
+            self.elements_schema(&mask)
         };
         match (name, relation) {
             ("abs", RelationalOperator::Less | RelationalOperator::LessEqual) => {
                 let reversed_relation = relation.reversed();
-                self.schema(
+                self.condition_schema(
                     &all([compare(relation, right.clone()), compare(reversed_relation, negated_bound())]),
                     is_alternative,
                 )
             }
             ("abs", RelationalOperator::Greater | RelationalOperator::GreaterEqual) => {
                 let reversed_relation = relation.reversed();
-                self.schema(
+                self.condition_schema(
                     &any([compare(relation, right.clone()), compare(reversed_relation, negated_bound())]),
                     is_alternative,
                 )
             }
             ("minval", RelationalOperator::Greater | RelationalOperator::GreaterEqual)
             | ("maxval", RelationalOperator::Less | RelationalOperator::LessEqual) => items(relation),
-            ("size", _) => self.count(relation, operand, right, ["minItems", "maxItems"]),
-            ("len_trim", _) => self.count(relation, operand, right, ["minLength", "maxLength"]),
+            ("size", _) => self.count_schema(relation, operand, right, ["minItems", "maxItems"]),
+            ("len_trim", _) => self.count_schema(relation, operand, right, ["minLength", "maxLength"]),
             _ => None,
         }
     }
 
     /// Converts a comparison of a length or size with an integer to a schema. `keys` are the keywords for the minimum
     /// and the maximum.
-    fn count(
+    fn count_schema(
         &self,
         relation: RelationalOperator,
         operand: &Formula,
@@ -277,11 +285,11 @@ impl PropertyNames<'_> {
             RelationalOperator::GreaterEqual => json!({ minimum_key: bound.max(0) }),
             RelationalOperator::NotEqual => return None,
         };
-        self.value(operand, schema, false, |_| false)
+        self.value_schema(operand, schema, false, |_| false)
     }
 
     /// Converts a condition on each element of a whole array to a schema.
-    fn elements(&self, mask: &Formula) -> Option<Value> {
+    fn elements_schema(&self, mask: &Formula) -> Option<Value> {
         let Kind::Compare(relation, left, right) = mask.kind() else { return None };
         let is_whole_dimension =
             |subscript: &FormulaSubscript| matches!(subscript, FormulaSubscript::Section(None, None, None));
@@ -290,7 +298,7 @@ impl PropertyNames<'_> {
             _ => left,
         };
         let path = self.path(array)?;
-        let element = constant(right, left.type_())?;
+        let element = constant_to_json(right, left.type_())?;
         let mut schema = match relation.without_nan() {
             RelationalOperator::Equal => json!({ "const": element }),
             RelationalOperator::NotEqual => json!({ "not": { "const": element } }),
@@ -306,7 +314,7 @@ impl PropertyNames<'_> {
     }
 
     /// Wraps the schema of one value in object schemas, so that it applies at the value's path in the document.
-    fn value(
+    fn value_schema(
         &self,
         value: &Formula,
         schema: Value,
@@ -319,19 +327,20 @@ impl PropertyNames<'_> {
     }
 
     /// Returns the path of a variable in the JSON document, or `None` if the document does not contain the variable.
-    fn path(&self, value: &Formula) -> Option<Path> {
+    fn path(&self, value: &Formula) -> Option<PropertyPath> {
         match value.kind() {
             Kind::Value(variable) => {
                 let VariableRoot::Dummy(_) = variable.root else { return None };
                 let is_argument = self.procedure.arguments.iter().any(|argument| *argument.name == *variable.name);
-                is_argument.then(|| Path { steps: vec![variable.name.to_string()], default: None })
+                is_argument.then(|| PropertyPath { steps: vec![variable.name.to_string()], default: None })
             }
             Kind::Input(input) => {
                 let Kind::Value(variable) = input.variable.kind() else { return None };
-                let (name, variables) = self.procedure.groups.iter().find(|(name, _)| **name == *input.group)?;
+                let (name, variables) =
+                    self.procedure.namelist_groups.iter().find(|(name, _)| **name == *input.group)?;
                 variables.iter().find(|(name, _)| **name == *variable.name)?;
                 let steps = vec![name.clone(), variable.name.to_string()];
-                Some(Path { steps, default: Some(input.before.clone()).filter(build::is_constant) })
+                Some(PropertyPath { steps, default: Some(input.previous_value.clone()).filter(build::is_constant) })
             }
             Kind::Component(object, member) => {
                 let mut path = self.path(object).filter(|_| object.rank() == 0)?;
@@ -343,7 +352,7 @@ impl PropertyNames<'_> {
     }
 
     /// Returns the default value of a namelist variable.
-    fn default(&self, group: &str, variable: &str) -> Option<Value> {
+    fn default_value(&self, group: &str, variable: &str) -> Option<Value> {
         let mut default_value = None;
         for requirement in &self.procedure.requirements {
             requirement.condition.any_node(&mut |node| {
@@ -352,7 +361,7 @@ impl PropertyNames<'_> {
                     && matches!(input.variable.kind(), Kind::Value(candidate) if &*candidate.name == variable)
                     && input.variable.rank() == 0
                 {
-                    default_value = constant(&input.before, input.variable.type_());
+                    default_value = constant_to_json(&input.previous_value, input.variable.type_());
                 }
                 default_value.is_some()
             });
@@ -375,7 +384,7 @@ fn nested_schema(steps: &[String], schema: Value, is_required: bool) -> Value {
 }
 
 /// Returns `x` if a condition has the form `x == constant`.
-fn equal_constant(condition: &Formula) -> Option<&Formula> {
+fn compared_operand(condition: &Formula) -> Option<&Formula> {
     match condition.kind() {
         Kind::Compare(relation, left, right)
             if relation.without_nan() == RelationalOperator::Equal && build::is_constant(right) =>
@@ -388,28 +397,28 @@ fn equal_constant(condition: &Formula) -> Option<&Formula> {
 
 fn right_constant(condition: &Formula) -> Option<Value> {
     let Kind::Compare(_, left, right) = condition.kind() else { return None };
-    constant(right, left.type_())
+    constant_to_json(right, left.type_())
 }
 
 /// Returns whether a comparison with a constant is true after its left operand is replaced by `value`.
 fn holds_for(condition: &Formula, value: &Formula) -> bool {
     let Kind::Compare(relation, _, right) = condition.kind() else { return false };
-    build::comparison(*relation, value.clone(), right.clone()).is_logical(true)
+    build::signed_comparison(*relation, value.clone(), right.clone()).is_logical(true)
 }
 
 /// Converts a constant to JSON, for comparison with a value of the given type. A single-precision number becomes the
 /// shortest decimal that converts back to the same number, so that `0.1` in the source equals `0.1` in the input.
-fn constant(formula: &Formula, type_: Type) -> Option<Value> {
+fn constant_to_json(formula: &Formula, type_: Type) -> Option<Value> {
     match formula.kind() {
         Kind::Integer(value) => Some((*value).into()),
         Kind::Logical(value) => Some((*value).into()),
         Kind::Text(value) => Some(value.to_string().into()),
-        Kind::Real(value) => Some(real(*value, type_).into()),
+        Kind::Real(value) => Some(real_to_f64(*value, type_).into()),
         _ => None,
     }
 }
 
-fn real(number: Real, type_: Type) -> f64 {
+fn real_to_f64(number: Real, type_: Type) -> f64 {
     if type_ == Type::Real(4) && number.kind == 4 {
         (number.value() as f32).to_string().parse().unwrap_or(number.value())
     } else {

@@ -1,6 +1,6 @@
 //! Checks that the documented schema matches the record types.
 
-use camfort_diagnostics::documented::{assert_made_from, schema_of};
+use camfort_diagnostics::documented::{assert_up_to_date, schema_of};
 use camfort_diagnostics::render::json::{FileRecord, FindingRecord, VERSION};
 use schemars::JsonSchema;
 
@@ -20,5 +20,5 @@ struct RequiresDocument<'d> {
 
 #[test]
 fn the_documented_schema_is_that_of_the_records() {
-    assert_made_from("schemas/requires.schema.json", &schema_of::<RequiresDocument<'_>>());
+    assert_up_to_date("schemas/requires.schema.json", &schema_of::<RequiresDocument<'_>>());
 }

@@ -16,84 +16,86 @@ use super::lines::PositionMap;
 pub(super) struct ActionContext<'s> {
     pub document: &'s OpenDocument,
     pub path: &'s Path,
-    pub places: &'s PositionMap<'s>,
+    pub positions: &'s PositionMap<'s>,
     pub outcome: &'s AssistOutcome,
     /// The findings that the background thread computed for this version of the document.
-    pub background: &'s [Finding],
+    pub background_findings: &'s [Finding],
 }
 
 /// Returns the code actions for a range.
 pub(super) fn actions(subject: &ActionContext<'_>, range: Range) -> Vec<CodeAction> {
-    let (first, last) = (subject.places.line_column(range.start).line, subject.places.line_column(range.end).line);
+    let (first, last) =
+        (subject.positions.line_column(range.start).line, subject.positions.line_column(range.end).line);
     let touches = |location: &Location| {
         location.path == subject.path && location.start.line <= last && first <= location.end.line
     };
     let mut actions = Vec::new();
-    for finding in subject.outcome.findings.iter().chain(subject.background) {
+    for finding in subject.outcome.findings.iter().chain(subject.background_findings) {
         let marks = finding.marks.iter().any(|mark| mark.is_primary && touches(&mark.location));
         if marks || touches(&finding.location) {
-            actions.extend(of_finding(subject, finding));
+            actions.extend(actions_for_finding(subject, finding));
         }
     }
     let computations = || subject.outcome.computations.iter();
     for computation in computations().filter(|computation| touches(&computation.location)) {
-        actions.extend(insert(subject, "Insert the inferred specification", std::iter::once(computation)));
+        actions.extend(insert_action(subject, "Insert the inferred specification", std::iter::once(computation)));
         let unit_computations =
             computations().filter(|candidate| candidate.unit == computation.unit && candidate.is_annotated_by_default);
         let title = format!("Insert the inferred specifications of '{}'", computation.unit);
-        actions.extend(insert(subject, &title, unit_computations));
+        actions.extend(insert_action(subject, &title, unit_computations));
     }
     let mut seen = Vec::new();
     actions.retain(|action| !seen.contains(action) && (seen.push(action.clone()), true).1);
     actions
 }
 
-fn of_finding(subject: &ActionContext<'_>, finding: &Finding) -> Vec<CodeAction> {
+fn actions_for_finding(subject: &ActionContext<'_>, finding: &Finding) -> Vec<CodeAction> {
     let mut actions = Vec::new();
     for suggestion in finding.suggestions.iter().filter(|suggestion| suggestion.location.path == subject.path) {
         let object = if subject.document.is_fortran { "the code " } else { "" };
         let title = format!("Change {object}to '{}'", suggestion.replacement);
-        let range = subject.places.range(&suggestion.location);
+        let range = subject.positions.range(&suggestion.location);
         actions.push(action(subject, title, vec![TextEdit { range, new_text: suggestion.replacement.clone() }]));
     }
     if let Some(fix) = &finding.fix {
-        let edits = fix.changes.iter().map(|change| line_change(subject.places, change)).collect();
+        let edits = fix.changes.iter().map(|change| line_change_edit(subject.positions, change)).collect();
         let is_preferred = fix.safe_changes.is_some().then_some(true);
         actions.push(CodeAction { is_preferred, ..action(subject, fix.description.to_owned(), edits) });
     }
     if subject.document.is_fortran && finding.rule.is_silenceable && finding.location.path == subject.path {
-        actions.push(allow(subject, finding));
+        actions.push(allow_action(subject, finding));
     }
     actions
 }
 
 /// Returns the action that inserts an `allow` comment for a finding.
-fn allow(subject: &ActionContext<'_>, finding: &Finding) -> CodeAction {
+fn allow_action(subject: &ActionContext<'_>, finding: &Finding) -> CodeAction {
     let line = finding.location.start.line;
-    let blocks = &subject.outcome.blocks;
+    let blocks = &subject.outcome.foldable_ranges;
     let first =
         blocks.iter().find(|(first, last)| (first + 1..=*last).contains(&line)).map_or(line, |(first, _)| *first);
     let blanks: &[u8] = match subject.outcome.is_fixed_form {
         true => b"",
         false => {
-            let text = subject.places.line(first);
+            let text = subject.positions.line(first);
             &text[..text.iter().take_while(|&&byte| byte == b' ' || byte == b'\t').count()]
         }
     };
     let comment = format!("! camfort: allow({})", finding.rule.code);
     let text = [blanks, comment.as_bytes()].concat();
-    let edit = insertion(subject.places, &LineInsertion { before_line: first, text });
+    let edit = insertion_edit(subject.positions, &LineInsertion { before_line: first, text });
     action(subject, format!("Allow {} here", finding.rule.code), vec![edit])
 }
 
 /// Returns the action that inserts the missing specifications of the given computations.
-fn insert<'c>(
+fn insert_action<'c>(
     subject: &ActionContext<'_>,
     title: &str,
     computations: impl Iterator<Item = &'c AssistedComputation>,
 ) -> Option<CodeAction> {
     let insertions = computations.flat_map(|computation| &computation.insertions);
-    let edits: Vec<TextEdit> = insertions.map(|line_insertion| insertion(subject.places, line_insertion)).collect();
+    let edits: Vec<TextEdit> =
+        insertions.map(|line_insertion| insertion_edit(subject.positions, line_insertion)).collect();
     let kind = Some(CodeActionKind::RefactorRewrite);
     (!edits.is_empty()).then(|| CodeAction { kind, ..action(subject, title.to_owned(), edits) })
 }
@@ -105,13 +107,13 @@ fn action(subject: &ActionContext<'_>, title: String, edits: Vec<TextEdit>) -> C
 }
 
 /// Converts a line insertion to an edit.
-pub(super) fn insertion(positions: &PositionMap<'_>, insertion: &LineInsertion) -> TextEdit {
+pub(super) fn insertion_edit(positions: &PositionMap<'_>, insertion: &LineInsertion) -> TextEdit {
     let LineInsertion { before_line, text } = insertion;
-    line_change(positions, &LineChange { first_line: *before_line, line_count: 0, lines: vec![text.clone()] })
+    line_change_edit(positions, &LineChange { first_line: *before_line, line_count: 0, lines: vec![text.clone()] })
 }
 
 /// Converts a replacement of whole lines to an edit.
-fn line_change(positions: &PositionMap<'_>, change: &LineChange) -> TextEdit {
+fn line_change_edit(positions: &PositionMap<'_>, change: &LineChange) -> TextEdit {
     let line_start = |line: u32| -> Position { positions.line_start(line) };
     let range = Range { start: line_start(change.first_line), end: line_start(change.first_line + change.line_count) };
     let end = positions.line_end();

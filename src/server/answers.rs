@@ -16,7 +16,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::actions::{self, ActionContext};
-use super::background::Board;
+use super::background::DiagnosticBoard;
 use super::documents::DocumentAnalysis;
 use super::hover::hover;
 use super::lines::PositionMap;
@@ -33,7 +33,7 @@ pub(super) fn answer(
     path: &Path,
     analysis: &DocumentAnalysis,
     session: &Session<'_, Assist>,
-    board: &Board,
+    board: &DiagnosticBoard,
 ) -> Response {
     if !analysis.document.is_fortran && NAMELIST_REQUESTS.contains(&request.method.as_str()) {
         let (catalogue, files) = (board.namelists.catalogue(), &session.project().options().files);
@@ -41,7 +41,7 @@ pub(super) fn answer(
     }
     let positions = PositionMap::new(&analysis.document.text);
     let outcome = &analysis.outcome;
-    let regions = || RegionNavigator { path, uri: &analysis.document.uri, outcome, places: &positions, session };
+    let regions = || RegionNavigator { path, uri: &analysis.document.uri, outcome, positions: &positions, session };
     match request.method.as_str() {
         "textDocument/hover" => respond(request, |parameters: HoverParams| {
             let cursor = positions.line_column(parameters.text_document_position_params.position);
@@ -50,7 +50,13 @@ pub(super) fn answer(
         }),
         "textDocument/codeAction" => respond(request, |parameters: CodeActionParams| {
             let background = &board.background_findings(path, &analysis.document);
-            let subject = ActionContext { document: &analysis.document, path, places: &positions, outcome, background };
+            let subject = ActionContext {
+                document: &analysis.document,
+                path,
+                positions: &positions,
+                outcome,
+                background_findings: background,
+            };
             let mut actions = actions::actions(&subject, parameters.range);
             if let Some(requested_kinds) = parameters.context.only {
                 let is_wanted = |kind: &gen_lsp_types::CodeActionKind| {

@@ -24,7 +24,7 @@ use gen_lsp_types::{Diagnostic, PublishDiagnosticsParams};
 use lsp_server::{Message, Notification};
 
 use super::comparison::ProjectComparison;
-use super::diagnostics::{diagnostics, moved};
+use super::diagnostics::{diagnostics, move_to_new_lines};
 use super::documents::{Documents, OpenDocument};
 use super::lines::PositionMap;
 use super::namelist::NamelistIndex;
@@ -33,7 +33,7 @@ use super::settings::DataSettings;
 use camfort_linter::{Lint, LintOptions};
 
 /// The time without a change after which the user is assumed to have stopped typing.
-const IDLE: Duration = Duration::from_millis(400);
+const IDLE_DELAY: Duration = Duration::from_millis(400);
 
 /// The documents that are waiting for background analysis.
 #[derive(Debug, Default)]
@@ -76,7 +76,7 @@ impl WaitingDocuments {
                 state = self.changed.wait(state).unwrap_or_else(PoisonError::into_inner);
                 continue;
             }
-            let wait_result = self.changed.wait_timeout(state, IDLE).unwrap_or_else(PoisonError::into_inner);
+            let wait_result = self.changed.wait_timeout(state, IDLE_DELAY).unwrap_or_else(PoisonError::into_inner);
             state = wait_result.0;
             if wait_result.1.timed_out()
                 && !state.is_closed
@@ -90,9 +90,9 @@ impl WaitingDocuments {
 
 /// The published diagnostics of each document, and the other results that the background thread shares.
 #[derive(Debug)]
-pub(super) struct Board {
+pub(super) struct DiagnosticBoard {
     sender: Sender<Message>,
-    published: Mutex<HashMap<PathBuf, Published>>,
+    published: Mutex<HashMap<PathBuf, PublishedDiagnostics>>,
     /// The array axes (groups of dimensions with the same meaning) from the most recent background analysis.
     axes: Mutex<Arc<ProgramAxes>>,
     /// The file of known findings.
@@ -103,7 +103,7 @@ pub(super) struct Board {
 
 /// The diagnostics of one version of a document.
 #[derive(Debug)]
-struct Published {
+struct PublishedDiagnostics {
     document: OpenDocument,
     /// The diagnostics that are computed after every edit.
     immediate: Vec<Diagnostic>,
@@ -114,14 +114,14 @@ struct Published {
     findings: Vec<Finding>,
 }
 
-impl Board {
+impl DiagnosticBoard {
     pub(super) fn new(sender: Sender<Message>) -> Self {
         let (published, axes, baseline, namelists) = Default::default();
-        Board { sender, published, axes, baseline, namelists }
+        DiagnosticBoard { sender, published, axes, baseline, namelists }
     }
 
     pub(super) fn set_baseline(&self, file: Option<PathBuf>) {
-        *self.baseline.lock().unwrap_or_else(PoisonError::into_inner) = file.as_deref().map(paths::resolved);
+        *self.baseline.lock().unwrap_or_else(PoisonError::into_inner) = file.as_deref().map(paths::normalised);
     }
 
     /// Converts the findings that are not in the baseline. Editors do not watch that file, so it is read each time. A
@@ -140,7 +140,7 @@ impl Board {
         Arc::clone(&self.axes.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
-    fn lock(&self) -> MutexGuard<'_, HashMap<PathBuf, Published>> {
+    fn lock(&self) -> MutexGuard<'_, HashMap<PathBuf, PublishedDiagnostics>> {
         self.published.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -151,16 +151,16 @@ impl Board {
         let mut published = self.lock();
         let (background, findings) = match published.remove(path) {
             Some(old) if old.document == *document => (old.background, old.findings),
-            Some(old) => (moved(old.background, &old.document.text, &document.text), Vec::new()),
+            Some(old) => (move_to_new_lines(old.background, &old.document.text, &document.text), Vec::new()),
             None => (Vec::new(), Vec::new()),
         };
-        let current = Published { document: document.clone(), immediate, background, findings };
+        let current = PublishedDiagnostics { document: document.clone(), immediate, background, findings };
         self.send(&current);
         published.insert(path.to_path_buf(), current);
     }
 
     /// Replaces the background diagnostics of a document, unless another version was published in the meantime.
-    fn publish_more(&self, path: &Path, document: &OpenDocument, findings: Vec<Finding>) {
+    fn publish_background(&self, path: &Path, document: &OpenDocument, findings: Vec<Finding>) {
         let mut background = self.diagnostics(path, document, &findings);
         let mut published = self.lock();
         let Some(current) = published.get_mut(path).filter(|current| current.document == *document) else { return };
@@ -185,7 +185,7 @@ impl Board {
     }
 
     /// Sends the diagnostics. A failure is ignored, because it means that the editor has disconnected.
-    fn send(&self, Published { document, immediate, background, .. }: &Published) {
+    fn send(&self, PublishedDiagnostics { document, immediate, background, .. }: &PublishedDiagnostics) {
         let (uri, version) = (document.uri.clone(), Some(document.version));
         let diagnostics = [&immediate[..], background].concat();
         let parameters = PublishDiagnosticsParams { uri, version, diagnostics };
@@ -198,7 +198,7 @@ impl Board {
 pub(super) struct BackgroundAnalysis<'l> {
     pub project: &'l Project,
     /// The log of the files that are read, against which the project's cache checks its results.
-    pub reads: &'l InputLog,
+    pub input_log: &'l InputLog,
     /// The options of the interprocedural rules.
     pub lint: &'l LintOptions,
     /// The options for checking data files.
@@ -208,7 +208,7 @@ pub(super) struct BackgroundAnalysis<'l> {
     /// The comparison with an older version of the project (`guard`), if the editor has configured one.
     pub comparison: Option<ProjectComparison<'l>>,
     pub documents: &'l Documents,
-    pub board: &'l Board,
+    pub board: &'l DiagnosticBoard,
     pub queue: &'l JobQueue,
     /// The log for messages about the `guard` comparison.
     pub log: &'l (dyn Fn(String) + Sync),
@@ -221,9 +221,9 @@ impl BackgroundAnalysis<'_> {
             let Some(document) = self.documents.get(&path) else { continue };
             // The worker thread reports internal errors in the code that both threads use.
             let analyse = || catch_unwind(AssertUnwindSafe(|| self.findings(&path, &document))).unwrap_or_default();
-            let findings = self.reads.as_new_run(analyse);
+            let findings = self.input_log.as_new_run(analyse);
             if self.documents.get(&path).is_some_and(|current_document| current_document == document) {
-                self.board.publish_more(&path, &document, findings);
+                self.board.publish_background(&path, &document, findings);
             }
         }
     }
@@ -231,14 +231,14 @@ impl BackgroundAnalysis<'_> {
     fn findings(&self, path: &Path, document: &OpenDocument) -> Vec<Finding> {
         if !document.is_fortran {
             self.update_catalogue(path, document);
-            return self.in_data(path, document);
+            return self.data_file_findings(path, document);
         }
-        let session: Session<'_, Lint> = Session::prepared(Collector::new(self.project), self.lint.clone());
+        let session: Session<'_, Lint> = Session::with_collector(Collector::new(self.project), self.lint.clone());
         *self.board.axes.lock().unwrap_or_else(PoisonError::into_inner) =
-            session.ask(|lint, _| Arc::clone(lint.axes()));
+            session.query(|lint, _| Arc::clone(lint.axes()));
         let view = self.project.view(path, document.text.as_bytes());
         let mut findings = findings_in_all_branches(&view, &|view| {
-            session.ask_about(view, |lint, context| lint.program_findings(view, context))
+            session.query_file(view, |lint, context| lint.program_findings(view, context))
         });
         // The comparison uses git, which sees only saved files.
         let is_saved = || files::read(path).is_ok_and(|bytes| bytes == document.text.as_bytes());
@@ -263,10 +263,11 @@ impl BackgroundAnalysis<'_> {
     }
 
     /// Validates a data file against the programs that the configuration names for it.
-    fn in_data(&self, path: &Path, document: &OpenDocument) -> Vec<Finding> {
+    fn data_file_findings(&self, path: &Path, document: &OpenDocument) -> Vec<Finding> {
         let (mut findings, catalogue) = (Vec::new(), self.board.namelists.catalogue());
         for DataSettings { name, sources, .. } in self.data.iter().filter(|settings| settings.path == path) {
-            let session: Session<'_, Inputs> = Session::prepared(Collector::new(self.project), self.inputs.clone());
+            let session: Session<'_, Inputs> =
+                Session::with_collector(Collector::new(self.project), self.inputs.clone());
             let mut plans = Vec::new();
             for source in self.project.paths().iter().filter(|source| source.starts_with(sources)) {
                 let Ok(view) = self.project.read(source) else { continue };

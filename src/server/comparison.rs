@@ -29,15 +29,15 @@ impl ProjectComparison<'_> {
     ///
     /// If the older version cannot be read.
     pub(super) fn findings(&self, path: &Path, options: &SourceOptions) -> anyhow::Result<Vec<Finding>> {
-        let GuardSettings { exclusions, paper, rules, levels } = self.settings;
-        let versions = base::open(self.base, self.roots, self.paths.to_vec(), options, exclusions)?;
+        let GuardSettings { exclusions, paper_mode: paper, rules, levels } = self.settings;
+        let versions = base::open_base(self.base, self.roots, self.paths.to_vec(), options, exclusions)?;
         let guard_options = GuardOptions { paper: *paper, rules: *rules };
         let mut recorder = ProgramRecorder { driver: self.driver, options: guard_options, progress: &mut |_| () };
-        let mut sides = recorder.sides(&versions);
-        let comparison = guard::compare(&mut sides.before.snapshot, &mut sides.now.snapshot);
+        let mut sides = recorder.record_with_base(&versions);
+        let comparison = guard::compare(&mut sides.old.snapshot, &mut sides.new.snapshot);
         let mut findings = Vec::new();
-        for group in guard::groups(&comparison, sides.speller()) {
-            let group = group.without(&mut sides.now.allowances);
+        for group in guard::findings_by_array(&comparison, sides.speller()) {
+            let group = group.without_suppressed(&mut sides.new.allowances);
             findings.extend(group.heading.filter(|_| !group.is_harmless));
             findings.extend(group.uses.into_iter().filter(|finding| finding.severity > Severity::Note));
         }

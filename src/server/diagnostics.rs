@@ -24,23 +24,23 @@ pub(super) fn diagnostics(
     let local_findings = findings.iter().filter(|finding| finding.location.path == path);
     let (modules, other_findings): (Vec<_>, Vec<_>) =
         local_findings.partition(|finding| finding.rule == &rules::MODULE_NOT_FOUND);
-    let modules = combined(&modules);
+    let modules = combine_missing_modules(&modules);
     modules.iter().chain(other_findings).map(|finding| diagnostic(finding, path, uri, positions)).collect()
 }
 
 /// Combines the findings about missing modules into the first one, which then names each module once.
-fn combined(findings: &[&Finding]) -> Option<Finding> {
+fn combine_missing_modules(findings: &[&Finding]) -> Option<Finding> {
     let mut combined = (*findings.first()?).clone();
     let mut causes = BTreeSet::new();
     for finding in findings.iter().filter(|finding| causes.insert(finding.cause.clone())).skip(1) {
-        combined.remark(&finding.message);
+        combined.add_remark(&finding.message);
         combined.cite(finding.location.clone(), &finding.message);
     }
     Some(combined)
 }
 
 /// Moves diagnostics to their lines in a new version of the text, and drops those whose line was deleted.
-pub(super) fn moved(mut diagnostics: Vec<Diagnostic>, old: &str, new: &str) -> Vec<Diagnostic> {
+pub(super) fn move_to_new_lines(mut diagnostics: Vec<Diagnostic>, old: &str, new: &str) -> Vec<Diagnostic> {
     if diagnostics.is_empty() {
         return diagnostics;
     }
@@ -72,7 +72,7 @@ fn diagnostic(finding: &Finding, path: &Path, uri: &Uri, positions: &PositionMap
     let mut sentences = vec![finding.message.clone()];
     sentences.extend(primary.filter(|mark| !mark.label.is_empty()).map(|mark| capitalised(&mark.label)));
     sentences.extend(finding.remarks().map(str::to_owned));
-    sentences.extend(finding.inferred().map(|text| format!("Inferred: {text}")));
+    sentences.extend(finding.inferred_specifications().map(|text| format!("Inferred: {text}")));
     sentences.extend(finding.help.as_deref().map(capitalised));
     let labelled_marks = finding.marks.iter().filter(|mark| is_in_document(&mark.location) && !mark.label.is_empty());
     let related_information = labelled_marks.map(|mark| DiagnosticRelatedInformation {

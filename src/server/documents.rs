@@ -44,7 +44,7 @@ impl Documents {
         let mut documents = self.0.write().unwrap_or_else(PoisonError::into_inner);
         if let Some(document) = documents.get_mut(path) {
             document.version = version;
-            document.text = changes.into_iter().fold(document.text.to_string(), changed).into();
+            document.text = changes.into_iter().fold(document.text.to_string(), apply_change).into();
         }
     }
 
@@ -76,7 +76,7 @@ pub(super) fn is_fortran(path: &Path, language: &str, text: &str) -> bool {
 }
 
 /// Applies one change to the text of a document.
-fn changed(text: String, change: TextDocumentContentChangeEvent) -> String {
+fn apply_change(text: String, change: TextDocumentContentChangeEvent) -> String {
     match change {
         TextDocumentContentChangeEvent::TextDocumentContentChangeWholeDocument(replacement) => replacement.text,
         TextDocumentContentChangeEvent::TextDocumentContentChangePartial(part) => {
@@ -89,11 +89,11 @@ fn changed(text: String, change: TextDocumentContentChangeEvent) -> String {
 }
 
 /// Returns the file path of a document. A document that is not a file uses its URI as the path.
-pub(super) fn path_of(uri: &Uri) -> PathBuf {
+pub(super) fn document_path(uri: &Uri) -> PathBuf {
     let text = uri.as_ref();
     match text.strip_prefix("file://") {
         // The host between the scheme and the path is empty here.
-        Some(path) => paths::resolved(&file_path(&percent_decoded(path))),
+        Some(path) => paths::normalised(&file_path(&percent_decoded(path))),
         None => PathBuf::from(text),
     }
 }
@@ -158,9 +158,9 @@ mod tests {
     #[test]
     fn paths_and_uris_are_the_same() {
         for path in ["/top/a b.f90", "/top/100%/ä.f90", "/c:/a.f90"] {
-            assert_eq!(path_of(&paths::uri(Path::new(path)).into()), Path::new(path));
+            assert_eq!(document_path(&paths::uri(Path::new(path)).into()), Path::new(path));
         }
-        assert_eq!(path_of(&"file:///top/a%2Eb%zz".into()), Path::new("/top/a.b%zz"));
-        assert_eq!(path_of(&"untitled:Untitled-1".into()), Path::new("untitled:Untitled-1"));
+        assert_eq!(document_path(&"file:///top/a%2Eb%zz".into()), Path::new("/top/a.b%zz"));
+        assert_eq!(document_path(&"untitled:Untitled-1".into()), Path::new("untitled:Untitled-1"));
     }
 }

@@ -10,7 +10,7 @@ use camfort_stencil::AssistOutcome;
 use camfort_stencil::assist::{AssistedArray, AssistedComputation};
 use gen_lsp_types::{Contents, Hover, MarkupContent, MarkupKind};
 
-use super::lines::{PositionMap, holds};
+use super::lines::{PositionMap, contains_position};
 use super::picture::picture;
 
 /// The maximum number of offsets that are listed individually.
@@ -24,9 +24,10 @@ pub(super) fn hover(
     positions: &PositionMap<'_>,
     cursor: LineColumn,
 ) -> Option<Hover> {
-    let arrays_at_cursor = axes.iter().filter(|array| array.location.path == path && holds(&array.location, cursor));
+    let arrays_at_cursor =
+        axes.iter().filter(|array| array.location.path == path && contains_position(&array.location, cursor));
     let axes = arrays_at_cursor.max_by_key(|array| array.location.start);
-    let (location, arrays) = subject(outcome, path, cursor).or_else(|| Some((&axes?.location, Vec::new())))?;
+    let (location, arrays) = hovered_item(outcome, path, cursor).or_else(|| Some((&axes?.location, Vec::new())))?;
     let texts: Vec<String> = arrays.into_iter().map(array_text).chain(axes.map(axes_text)).collect();
     let value = texts.join("\n---\n\n");
     let contents = Contents::MarkupContent(MarkupContent { kind: MarkupKind::Markdown, value });
@@ -35,21 +36,21 @@ pub(super) fn hover(
 
 /// Returns the location and the arrays of the item under the cursor. An array reference is preferred to a
 /// specification, and a specification to a whole computation.
-fn subject<'o>(
+fn hovered_item<'o>(
     outcome: &'o AssistOutcome,
     path: &Path,
     cursor: LineColumn,
 ) -> Option<(&'o Location, Vec<&'o AssistedArray>)> {
     let arrays = outcome.computations.iter().flat_map(|computation| &computation.arrays);
     let reads = arrays.flat_map(|array| array.reads.iter().map(move |read| (&read.location, array)));
-    let reads_at_cursor = reads.filter(|(location, _)| location.path == path && holds(location, cursor));
+    let reads_at_cursor = reads.filter(|(location, _)| location.path == path && contains_position(location, cursor));
     // Among nested references, the innermost one begins last.
     let innermost = reads_at_cursor.max_by_key(|(location, _)| location.start);
     if let Some((location, array)) = innermost {
         return Some((location, vec![array]));
     }
     if let Some(specification) =
-        outcome.specifications.iter().find(|specification| holds(&specification.location, cursor))
+        outcome.specifications.iter().find(|specification| contains_position(&specification.location, cursor))
     {
         let computation =
             outcome.computations.iter().find(|computation| computation.location == specification.statement)?;
@@ -57,13 +58,13 @@ fn subject<'o>(
         return Some((&specification.location, computation.arrays.iter().filter(is_specified).collect()));
     }
     let computation: &AssistedComputation =
-        outcome.computations.iter().find(|computation| holds(&computation.location, cursor))?;
+        outcome.computations.iter().find(|computation| contains_position(&computation.location, cursor))?;
     Some((&computation.location, computation.arrays.iter().collect()))
 }
 
 /// Describes the reads of an array with a sentence, a picture of the stencil and the array's specification.
 fn array_text(array: &AssistedArray) -> String {
-    let mut text = format!("{}\n", words(array));
+    let mut text = format!("{}\n", reads_sentence(array));
     if let Some(picture) = picture(array.reads.iter().map(|read| read.offsets.as_slice())) {
         let _ = write!(text, "\n```text\n{picture}```\n");
     }
@@ -86,7 +87,7 @@ fn axes_text(array: &ArrayAxes) -> String {
 }
 
 /// Describes the reads of an array in one sentence.
-fn words(array: &AssistedArray) -> String {
+fn reads_sentence(array: &AssistedArray) -> String {
     let mut offsets: Vec<(&[Option<i64>], &str)> =
         array.reads.iter().map(|read| (read.offsets.as_slice(), read.text.as_str())).collect();
     offsets.sort_unstable();

@@ -39,14 +39,14 @@ use gen_lsp_types::{
 use lsp_server::{Connection, ErrorCode, Message, Notification, Request, RequestId, Response};
 use serde::de::DeserializeOwned;
 
-use background::Board;
-use documents::{Documents, OpenDocument, is_fortran, path_of};
+use background::DiagnosticBoard;
+use documents::{Documents, OpenDocument, document_path, is_fortran};
 use queue::{Job, JobQueue};
 use settings::STACK_BYTES;
 
 pub use settings::{DataSettings, GuardSettings, LoadSettings, ServerSettings};
 pub use transport::stdio;
-use worker::{Worker, cancelled};
+use worker::{Worker, cancelled_response};
 
 /// Serves an editor until it shuts the server down.
 ///
@@ -55,7 +55,7 @@ use worker::{Worker, cancelled};
 /// If the editor violates the protocol.
 pub fn serve(connection: &Connection, driver: Driver, load: &LoadSettings<'_>) -> anyhow::Result<()> {
     let (id, parameters) = initialize_request(connection)?;
-    let roots = roots(&parameters);
+    let roots = workspace_roots(&parameters);
     let options = serde_json::to_value(&parameters.initialization_options).unwrap_or_default();
     let wants_hints = options.get("inlayHints").and_then(serde_json::Value::as_bool);
     let guard_base = options.get("guard").and_then(serde_json::Value::as_str).map(str::to_owned);
@@ -66,8 +66,9 @@ pub fn serve(connection: &Connection, driver: Driver, load: &LoadSettings<'_>) -
     connection.initialize_finish(id, serde_json::to_value(result)?)?;
     let (documents, queue) = (Documents::default(), JobQueue::default());
     let sender = connection.sender.clone();
-    let board = Board::new(sender.clone());
-    let worker = Worker { documents: &documents, queue: &queue, sender, board, load, roots, driver, guard_base };
+    let board = DiagnosticBoard::new(sender.clone());
+    let worker =
+        Worker { documents: &documents, queue: &queue, sender, board, load_settings: load, roots, driver, guard_base };
     std::thread::scope(|scope| {
         let builder = std::thread::Builder::new().stack_size(STACK_BYTES);
         let thread = builder.spawn_scoped(scope, || worker.run()).context("no thread could be started")?;
@@ -95,12 +96,12 @@ fn initialize_request(connection: &Connection) -> anyhow::Result<(RequestId, Ini
 
 /// Returns the editor's workspace folders.
 #[allow(deprecated, reason = "older editors know no folders")]
-fn roots(parameters: &InitializeParams) -> Vec<PathBuf> {
+fn workspace_roots(parameters: &InitializeParams) -> Vec<PathBuf> {
     match &parameters.workspace_folders_initialize_params.workspace_folders {
         Some(WorkspaceFolders::WorkspaceFolderList(folders)) if !folders.is_empty() => {
-            folders.iter().map(|folder| path_of(&folder.uri)).collect()
+            folders.iter().map(|folder| document_path(&folder.uri)).collect()
         }
-        _ => parameters.root_uri.iter().map(path_of).collect(),
+        _ => parameters.root_uri.iter().map(document_path).collect(),
     }
 }
 
@@ -154,7 +155,7 @@ impl Listener<'_> {
 
     fn request(&self, request: Request) {
         let uri = request.params.pointer("/textDocument/uri").and_then(serde_json::Value::as_str);
-        match uri.map(|uri| path_of(&uri.into())) {
+        match uri.map(|uri| document_path(&uri.into())) {
             Some(path) => self.queue.add(Job::Answer(request, path)),
             None => {
                 let message = format!("'{}' is not supported", request.method);
@@ -167,28 +168,30 @@ impl Listener<'_> {
     fn notification(&self, notification: Notification) {
         let method = notification.method.clone();
         match method.as_str() {
-            "textDocument/didOpen" => read(notification, |parameters| self.open(parameters)),
-            "textDocument/didChange" => read(notification, |parameters: DidChangeTextDocumentParams| {
+            "textDocument/didOpen" => with_parameters(notification, |parameters| self.open(parameters)),
+            "textDocument/didChange" => with_parameters(notification, |parameters: DidChangeTextDocumentParams| {
                 let identifier = parameters.text_document;
-                let path = path_of(&identifier.text_document_identifier.uri);
+                let path = document_path(&identifier.text_document_identifier.uri);
                 self.documents.change(&path, identifier.version, parameters.content_changes);
                 self.queue.add(Job::Check(path));
             }),
-            "textDocument/didSave" => read(notification, |parameters: DidSaveTextDocumentParams| {
-                self.refresh([path_of(&parameters.text_document.uri)]);
+            "textDocument/didSave" => with_parameters(notification, |parameters: DidSaveTextDocumentParams| {
+                self.refresh([document_path(&parameters.text_document.uri)]);
             }),
-            "textDocument/didClose" => read(notification, |parameters| self.close(parameters)),
-            "workspace/didChangeWatchedFiles" => read(notification, |parameters: DidChangeWatchedFilesParams| {
-                self.refresh(parameters.changes.iter().map(|change| path_of(&change.uri)));
-            }),
+            "textDocument/didClose" => with_parameters(notification, |parameters| self.close(parameters)),
+            "workspace/didChangeWatchedFiles" => {
+                with_parameters(notification, |parameters: DidChangeWatchedFilesParams| {
+                    self.refresh(parameters.changes.iter().map(|change| document_path(&change.uri)));
+                })
+            }
             "workspace/didChangeConfiguration" => self.queue.add(Job::Configure),
-            "$/cancelRequest" => read(notification, |parameters: CancelParams| {
+            "$/cancelRequest" => with_parameters(notification, |parameters: CancelParams| {
                 let id = match parameters.id {
                     Id::Int(number) => RequestId::from(number),
                     Id::String(text) => RequestId::from(text),
                 };
                 if let Some(id) = self.queue.cancel(&id) {
-                    self.send(cancelled(id).into());
+                    self.send(cancelled_response(id).into());
                 }
             }),
             _ => {}
@@ -197,7 +200,7 @@ impl Listener<'_> {
 
     fn open(&self, parameters: DidOpenTextDocumentParams) {
         let opened = parameters.text_document;
-        let path = path_of(&opened.uri);
+        let path = document_path(&opened.uri);
         let is_saved = files::read(&path).is_ok_and(|bytes| bytes == opened.text.as_bytes());
         let language = serde_json::to_string(&opened.language_id).unwrap_or_default().to_ascii_lowercase();
         let is_fortran = is_fortran(&path, &language, &opened.text);
@@ -212,7 +215,7 @@ impl Listener<'_> {
     }
 
     fn close(&self, parameters: DidCloseTextDocumentParams) {
-        let path = path_of(&parameters.text_document.uri);
+        let path = document_path(&parameters.text_document.uri);
         self.queue.forget(&path);
         if let Some(uri) = self.documents.close(&path) {
             let empty_diagnostics = PublishDiagnosticsParams { uri, version: None, diagnostics: Vec::new() };
@@ -235,7 +238,7 @@ impl Listener<'_> {
 }
 
 /// Passes the parameters of a notification to `act`, if they are valid.
-fn read<P: DeserializeOwned>(notification: Notification, act: impl FnOnce(P)) {
+fn with_parameters<P: DeserializeOwned>(notification: Notification, act: impl FnOnce(P)) {
     let method = notification.method.clone();
     if let Ok(parameters) = notification.extract(&method) {
         act(parameters);

@@ -9,7 +9,7 @@ use gen_lsp_types::{Position, Range};
 #[derive(Debug)]
 pub(super) struct LineIndex<'t> {
     text: &'t str,
-    starts: Vec<usize>,
+    line_starts: Vec<usize>,
 }
 
 impl<'t> LineIndex<'t> {
@@ -17,20 +17,20 @@ impl<'t> LineIndex<'t> {
         let bytes = text.as_bytes();
         let ends = memchr::memchr2_iter(b'\n', b'\r', bytes);
         let ends = ends.filter(|&offset| bytes[offset] == b'\n' || bytes.get(offset + 1) != Some(&b'\n'));
-        LineIndex { text, starts: std::iter::once(0).chain(ends.map(|offset| offset + 1)).collect() }
+        LineIndex { text, line_starts: std::iter::once(0).chain(ends.map(|offset| offset + 1)).collect() }
     }
 
     /// Returns a line without its line end, or an empty string beyond the last line.
     fn line(&self, number: usize) -> &'t str {
-        let Some(&start) = self.starts.get(number) else { return "" };
-        let end = self.starts.get(number + 1).copied().unwrap_or(self.text.len());
+        let Some(&start) = self.line_starts.get(number) else { return "" };
+        let end = self.line_starts.get(number + 1).copied().unwrap_or(self.text.len());
         self.text[start..end].trim_end_matches(['\n', '\r'])
     }
 
     /// Converts a position to a byte offset. A position beyond the end of a line is clamped to the line end, and a
     /// position inside a character is moved to the start of that character.
     pub(super) fn offset(&self, position: Position) -> usize {
-        let Some(&start) = self.starts.get(position.line as usize) else { return self.text.len() };
+        let Some(&start) = self.line_starts.get(position.line as usize) else { return self.text.len() };
         let line = self.line(position.line as usize);
         let mut units = 0;
         for (byte_offset, character) in line.char_indices() {
@@ -48,8 +48,8 @@ impl<'t> LineIndex<'t> {
         while !self.text.is_char_boundary(offset) {
             offset -= 1;
         }
-        let line = self.starts.partition_point(|&start| start <= offset) - 1;
-        let character = self.text[self.starts[line]..offset].encode_utf16().count();
+        let line = self.line_starts.partition_point(|&start| start <= offset) - 1;
+        let character = self.text[self.line_starts[line]..offset].encode_utf16().count();
         Position { line: line as u32, character: character as u32 }
     }
 }
@@ -111,7 +111,7 @@ impl<'t> PositionMap<'t> {
 }
 
 /// Returns whether a location contains a position. The end of the location counts as inside.
-pub(super) fn holds(location: &Location, position: LineColumn) -> bool {
+pub(super) fn contains_position(location: &Location, position: LineColumn) -> bool {
     location.start <= position && position <= location.end
 }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt::Write;
 
 /// The maximum width and height of a stencil picture in cells, and the maximum number of grids for a third dimension.
-const WIDEST: i64 = 21;
+const MAX_WIDTH: i64 = 21;
 const MAX_LAYERS: i64 = 5;
 
 /// The reads of an array, restricted to the dimensions in which they differ from the element that is written.
@@ -26,17 +26,17 @@ pub(super) fn picture<'o>(offsets: impl Iterator<Item = &'o [Option<i64>]> + Clo
     };
     let ranges = [range(0), range(1), range(2)];
     let fits = |(low, high): (i64, i64), limit: i64| high.checked_sub(low).is_some_and(|width| width < limit);
-    if !(fits(ranges[0], WIDEST) && fits(ranges[1], WIDEST) && fits(ranges[2], MAX_LAYERS)) {
+    if !(fits(ranges[0], MAX_WIDTH) && fits(ranges[1], MAX_WIDTH) && fits(ranges[2], MAX_LAYERS)) {
         return None;
     }
     let mut text = reads.legend();
     let [(left, right), (bottom, top), (first, last)] = ranges;
     for layer in first..=last {
         if reads.dimensions.len() == 3 {
-            let _ = writeln!(text, "dimension {}: {}", reads.dimensions[2], signed(layer));
+            let _ = writeln!(text, "dimension {}: {}", reads.dimensions[2], format_signed(layer));
         }
         for row in (bottom..=top).rev() {
-            let signs: Vec<&str> = (left..=right).map(|column| reads.sign([column, row, layer])).collect();
+            let signs: Vec<&str> = (left..=right).map(|column| reads.cell_symbol([column, row, layer])).collect();
             let _ = writeln!(text, "  {}", signs.join(" "));
         }
     }
@@ -63,7 +63,7 @@ impl Reads {
         }
     }
 
-    fn sign(&self, cell: [i64; 3]) -> &'static str {
+    fn cell_symbol(&self, cell: [i64; 3]) -> &'static str {
         match (self.offsets.contains(&cell[..self.dimensions.len()]), cell == [0, 0, 0]) {
             (true, true) => "◉",
             (true, false) => "●",
@@ -74,7 +74,7 @@ impl Reads {
 }
 
 /// Formats a number with an explicit `+` or `-`. Zero has no sign.
-fn signed(number: i64) -> String {
+fn format_signed(number: i64) -> String {
     if number > 0 { format!("+{number}") } else { number.to_string() }
 }
 

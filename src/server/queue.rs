@@ -11,7 +11,7 @@ use std::time::Duration;
 use lsp_server::{Request, RequestId};
 
 /// The idle time after which the user is assumed to have stopped typing.
-const IDLE: Duration = Duration::from_millis(400);
+const IDLE_DELAY: Duration = Duration::from_millis(400);
 
 /// A unit of work for the worker thread.
 #[derive(Debug)]
@@ -35,12 +35,12 @@ pub(super) struct JobQueue {
 
 #[derive(Debug, Default)]
 struct QueueState {
-    configure: bool,
+    needs_configuration: bool,
     changed_files: BTreeSet<PathBuf>,
     requests: VecDeque<(Request, PathBuf)>,
     documents: VecDeque<PathBuf>,
     /// The request that is being answered, and whether it was cancelled.
-    running: Option<(RequestId, bool)>,
+    running_request: Option<(RequestId, bool)>,
     /// Whether to recheck the other documents once the queue has been idle for a while.
     refresh_when_idle: bool,
     is_closed: bool,
@@ -54,7 +54,7 @@ impl JobQueue {
     pub(super) fn add(&self, job: Job) {
         let mut state = self.lock();
         match job {
-            Job::Configure => state.configure = true,
+            Job::Configure => state.needs_configuration = true,
             Job::Refresh(files) => state.changed_files.extend(files),
             Job::Answer(request, path) => state.requests.push_back((request, path)),
             Job::Check(path) if state.documents.contains(&path) => {}
@@ -80,7 +80,7 @@ impl JobQueue {
     /// Cancels a request, and returns its id if the worker had not started on it.
     pub(super) fn cancel(&self, id: &RequestId) -> Option<RequestId> {
         let mut state = self.lock();
-        if let Some((running, is_unwanted)) = &mut state.running
+        if let Some((running, is_unwanted)) = &mut state.running_request
             && running == id
         {
             *is_unwanted = true;
@@ -97,14 +97,14 @@ impl JobQueue {
             if state.is_closed {
                 return None;
             }
-            if std::mem::take(&mut state.configure) {
+            if std::mem::take(&mut state.needs_configuration) {
                 return Some(Job::Configure);
             }
             if !state.changed_files.is_empty() {
                 return Some(Job::Refresh(std::mem::take(&mut state.changed_files)));
             }
             if let Some((request, path)) = state.requests.pop_front() {
-                state.running = Some((request.id.clone(), false));
+                state.running_request = Some((request.id.clone(), false));
                 return Some(Job::Answer(request, path));
             }
             if let Some(path) = state.documents.pop_front() {
@@ -114,7 +114,7 @@ impl JobQueue {
                 state = self.changed.wait(state).unwrap_or_else(PoisonError::into_inner);
                 continue;
             }
-            let wait_result = self.changed.wait_timeout(state, IDLE).unwrap_or_else(PoisonError::into_inner);
+            let wait_result = self.changed.wait_timeout(state, IDLE_DELAY).unwrap_or_else(PoisonError::into_inner);
             state = wait_result.0;
             if wait_result.1.timed_out() {
                 state.refresh_when_idle = false;
@@ -130,7 +130,7 @@ impl JobQueue {
 
     /// Ends the current request, and returns whether its answer is still wanted.
     pub(super) fn end_request(&self) -> bool {
-        self.lock().running.take().is_none_or(|(_, is_unwanted)| !is_unwanted)
+        self.lock().running_request.take().is_none_or(|(_, is_unwanted)| !is_unwanted)
     }
 
     /// Drops the pending check of a document that was closed.

@@ -9,7 +9,7 @@ use camfort_stencil::assist::RegionMention;
 use camfort_stencil::{Assist, AssistOutcome};
 use gen_lsp_types::{Location as PlaceOfFile, Position, TextEdit, Uri, WorkspaceEdit};
 
-use super::lines::{PositionMap, holds};
+use super::lines::{PositionMap, contains_position};
 
 /// Finds the declaration and the uses of a region variable that a document mentions. Other files are read through the
 /// session.
@@ -17,15 +17,15 @@ pub(super) struct RegionNavigator<'r> {
     pub path: &'r Path,
     pub uri: &'r Uri,
     pub outcome: &'r AssistOutcome,
-    pub places: &'r PositionMap<'r>,
+    pub positions: &'r PositionMap<'r>,
     pub session: &'r Session<'r, Assist>,
 }
 
 impl RegionNavigator<'_> {
     /// Returns the mention of a region variable at a position.
     pub(super) fn mention(&self, position: Position) -> Option<&RegionMention> {
-        let cursor = self.places.line_column(position);
-        self.outcome.regions.iter().find(|mention| holds(&mention.location, cursor))
+        let cursor = self.positions.line_column(position);
+        self.outcome.regions.iter().find(|mention| contains_position(&mention.location, cursor))
     }
 
     /// Returns the location at which the region variable at a position is declared.
@@ -35,7 +35,7 @@ impl RegionNavigator<'_> {
             |mention: &&RegionMention| mention.is_declaration && mention.variable == cursor_mention.variable;
         if cursor_mention.file == self.path {
             let declaration = self.outcome.regions.iter().find(is_wanted)?;
-            return Some(PlaceOfFile { uri: self.uri.clone(), range: self.places.range(&declaration.location) });
+            return Some(PlaceOfFile { uri: self.uri.clone(), range: self.positions.range(&declaration.location) });
         }
         let (text, mentions) = self.mentions_in(&cursor_mention.file)?;
         let declaration = mentions.iter().find(is_wanted)?;
@@ -51,8 +51,8 @@ impl RegionNavigator<'_> {
     pub(super) fn rename(&self, position: Position, name: &str) -> Result<WorkspaceEdit, String> {
         let variable = &self.mention(position).ok_or("there is no region variable here")?.variable;
         let mut changes: HashMap<Uri, Vec<TextEdit>> = HashMap::new();
-        changes.extend(self.edits(self.uri, self.places, &self.outcome.regions, variable, name)?);
-        for path in self.other_files(&variable.name) {
+        changes.extend(self.edits(self.uri, self.positions, &self.outcome.regions, variable, name)?);
+        for path in self.other_files_containing(&variable.name) {
             if let Some((text, mentions)) = self.mentions_in(&path) {
                 changes.extend(self.edits(
                     &paths::uri(&path).into(),
@@ -88,7 +88,7 @@ impl RegionNavigator<'_> {
     }
 
     /// Returns the other files of the project that contain a word.
-    fn other_files(&self, word: &str) -> Vec<PathBuf> {
+    fn other_files_containing(&self, word: &str) -> Vec<PathBuf> {
         let project = self.session.project();
         let has_word = |path: &&PathBuf| {
             let bytes = project.options().files.read(path).unwrap_or_default();
@@ -100,7 +100,7 @@ impl RegionNavigator<'_> {
     /// Returns the text of another file, and the region variables that it mentions.
     fn mentions_in(&self, path: &Path) -> Option<(String, Vec<RegionMention>)> {
         let view = self.session.project().read(path).ok()?;
-        let mentions = self.session.ask(|assist, context| assist.regions(&view, context));
+        let mentions = self.session.query(|assist, context| assist.regions(&view, context));
         Some((String::from_utf8_lossy(view.bytes()).into_owned(), mentions))
     }
 }

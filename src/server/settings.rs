@@ -55,7 +55,7 @@ pub struct GuardSettings {
     /// The files to skip in directories.
     pub exclusions: Exclusions,
     /// Whether to infer specifications as the original CamFort tool and its paper do.
-    pub paper: bool,
+    pub paper_mode: bool,
     /// The rules that `allow` comments may name.
     pub rules: Registry,
     /// The severities of rules.
@@ -75,7 +75,7 @@ impl Default for ServerSettings {
         };
         let shapes = ShapeOptions {
             solver,
-            possible: false,
+            report_possible: false,
             rules,
             levels: levels.clone(),
             facts: Vec::new(),

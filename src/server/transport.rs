@@ -11,9 +11,9 @@ use lsp_server::{Connection, ErrorCode, Message};
 use serde_json::{Value, json};
 
 /// The maximum length of a message, in bytes.
-const MAX_MESSAGE: u64 = 512 << 20;
+const MAX_MESSAGE_BYTES: u64 = 512 << 20;
 /// The maximum length of a header line, in bytes. Only the end of a longer line is kept.
-const MAX_HEADER: usize = 1 << 10;
+const MAX_HEADER_BYTES: usize = 1 << 10;
 /// The name of the only header that matters, in lower case.
 const LENGTH_HEADER: &str = "content-length:";
 
@@ -42,7 +42,7 @@ struct Rejection {
 }
 
 impl Rejection {
-    fn unparsed(message: impl Into<String>) -> Self {
+    fn parse_error(message: impl Into<String>) -> Self {
         Rejection { id: Value::Null, code: ErrorCode::ParseError, message: message.into() }
     }
 
@@ -84,22 +84,23 @@ fn read_header(input: &mut impl BufRead) -> io::Result<Result<u64, Rejection>> {
     loop {
         let line = read_line_end(input)?.to_ascii_lowercase();
         if let Some((_, value)) = line.rsplit_once(LENGTH_HEADER) {
-            length = Some(value.trim().parse().ok().filter(|&length| length <= MAX_MESSAGE));
+            length = Some(value.trim().parse().ok().filter(|&length| length <= MAX_MESSAGE_BYTES));
         }
         if line.is_empty() && has_begun {
-            let invalid = || Rejection::unparsed(format!("Content-Length must be a number up to {MAX_MESSAGE}"));
+            let invalid =
+                || Rejection::parse_error(format!("Content-Length must be a number up to {MAX_MESSAGE_BYTES}"));
             return Ok(length.flatten().ok_or_else(invalid));
         }
         has_begun |= !line.is_empty();
     }
 }
 
-/// Reads a line and returns at least its last [`MAX_HEADER`] bytes, without trailing white space.
+/// Reads a line and returns at least its last [`MAX_HEADER_BYTES`] bytes, without trailing white space.
 fn read_line_end(input: &mut impl BufRead) -> io::Result<String> {
     let mut line = Vec::new();
     while !line.ends_with(b"\n") {
-        line.drain(..line.len().saturating_sub(MAX_HEADER));
-        if input.take(MAX_HEADER as u64).read_until(b'\n', &mut line)? == 0 {
+        line.drain(..line.len().saturating_sub(MAX_HEADER_BYTES));
+        if input.take(MAX_HEADER_BYTES as u64).read_until(b'\n', &mut line)? == 0 {
             return Err(io::ErrorKind::UnexpectedEof.into());
         }
     }
@@ -117,7 +118,7 @@ fn read_body(input: &mut impl BufRead, length: u64) -> io::Result<Vec<u8>> {
 
 fn parse(body: &[u8]) -> Result<Message, Rejection> {
     let text = replace_lone_surrogates(&String::from_utf8_lossy(body));
-    let value: Value = serde_json::from_str(&text).map_err(|error| Rejection::unparsed(error.to_string()))?;
+    let value: Value = serde_json::from_str(&text).map_err(|error| Rejection::parse_error(error.to_string()))?;
     let id = value.get("id").filter(|id| id.is_number() || id.is_string()).cloned().unwrap_or_default();
     let message = "the message is not a request, a response or a notification".to_owned();
     serde_json::from_value(value).map_err(|_| Rejection { id, code: ErrorCode::InvalidRequest, message })

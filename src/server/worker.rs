@@ -21,7 +21,7 @@ use gen_lsp_types::{LogMessageParams, MessageType};
 use lsp_server::{ErrorCode, Message, Notification, Response};
 
 use super::answers;
-use super::background::{BackgroundAnalysis, Board, WaitingDocuments};
+use super::background::{BackgroundAnalysis, DiagnosticBoard, WaitingDocuments};
 use super::comparison::ProjectComparison;
 use super::documents::{DocumentAnalysis, Documents, OpenDocument};
 use super::queue::{Job, JobQueue};
@@ -37,9 +37,9 @@ pub(super) struct Worker<'w> {
     pub documents: &'w Documents,
     pub queue: &'w JobQueue,
     pub sender: Sender<Message>,
-    pub board: Board,
+    pub board: DiagnosticBoard,
     /// Reads the configuration.
-    pub load: &'w LoadSettings<'w>,
+    pub load_settings: &'w LoadSettings<'w>,
     /// The editor's workspace folders.
     pub roots: Vec<PathBuf>,
     /// The threads that index files.
@@ -50,10 +50,10 @@ pub(super) struct Worker<'w> {
 
 /// The step that must be taken before the next job.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Next {
-    Session,
-    Project,
-    Settings,
+enum NextStep {
+    NewSession,
+    RebuildProject,
+    ReloadSettings,
     Stop,
 }
 
@@ -63,7 +63,7 @@ struct WorkerState {
     /// The files of the project, and the modules of each.
     paths: Vec<PathBuf>,
     modules: Vec<Vec<ModuleSummary>>,
-    known: HashMap<PathBuf, DocumentAnalysis>,
+    analyses: HashMap<PathBuf, DocumentAnalysis>,
     /// Whether a source file or the configuration has changed on disk since the last session began.
     has_changed_sources: bool,
 }
@@ -72,7 +72,7 @@ impl WorkerState {
     /// Rescans the modules of a file, and returns whether they have changed.
     fn reindex(&mut self, search: &ModuleSearch<'_>, path: &Path) -> bool {
         let Ok(index) = self.paths.binary_search_by(|candidate| candidate.as_path().cmp(path)) else { return false };
-        let current_modules = search.look(path).modules;
+        let current_modules = search.scan_file(path).modules;
         let is_new = current_modules != self.modules[index];
         self.modules[index] = current_modules;
         is_new
@@ -83,43 +83,48 @@ impl Worker<'_> {
     /// Works until the queue is closed.
     pub(super) fn run(&self) {
         loop {
-            let settings =
-                (self.load)(&self.roots).inspect_err(|error| self.log(MessageType::Error, format!("{error:#}")));
+            let settings = (self.load_settings)(&self.roots)
+                .inspect_err(|error| self.log(MessageType::Error, format!("{error:#}")));
             let ServerSettings { source, paths, assist, lint, inputs, data, guard, baseline } =
                 settings.unwrap_or_default();
             self.board.set_baseline(baseline);
             let documents = self.documents.clone();
             let overlay = move |path: &Path| {
-                let document = documents.get(&camfort_diagnostics::paths::resolved(path))?;
+                let document = documents.get(&camfort_diagnostics::paths::normalised(path))?;
                 Some(document.text.as_bytes().to_vec())
             };
             let mut options = SourceOptions { files: source.files.clone().with_overlay(overlay), ..source };
             let reads = InputLog::start(&mut options);
             let search = ModuleSearch::new(&options);
-            let modules = self.driver.map(&paths, |path| search.look(path).modules);
-            let mut state = WorkerState { paths, modules, known: HashMap::new(), has_changed_sources: true };
+            let modules = self.driver.map(&paths, |path| search.scan_file(path).modules);
+            let mut state = WorkerState { paths, modules, analyses: HashMap::new(), has_changed_sources: true };
             self.check_all();
             let cache = ResultCache::new(None, Arc::clone(&reads));
             loop {
                 let project =
                     Project::new(&state.paths, state.modules.concat(), options.clone()).with_cache(Some(&cache));
-                match self.work_on((&project, &reads), &assist, (&lint, &inputs, &data, guard.as_ref()), &mut state) {
-                    Next::Session | Next::Project => {}
-                    Next::Settings => break,
-                    Next::Stop => return,
+                match self.work_on_project(
+                    (&project, &reads),
+                    &assist,
+                    (&lint, &inputs, &data, guard.as_ref()),
+                    &mut state,
+                ) {
+                    NextStep::NewSession | NextStep::RebuildProject => {}
+                    NextStep::ReloadSettings => break,
+                    NextStep::Stop => return,
                 }
             }
         }
     }
 
     /// Works until the project must be rebuilt, with the background thread running alongside.
-    fn work_on(
+    fn work_on_project(
         &self,
         (project, reads): (&Project, &InputLog),
         assist: &AssistOptions,
         (lint, inputs, data, guard): (&LintOptions, &InputOptions, &[DataSettings], Option<&GuardSettings>),
         state: &mut WorkerState,
-    ) -> Next {
+    ) -> NextStep {
         let (waiting, paths) = (WaitingDocuments::default(), state.paths.clone());
         let comparison = self.guard_base.as_deref().zip(guard).map(|(base, settings)| ProjectComparison {
             base,
@@ -130,15 +135,25 @@ impl Worker<'_> {
         });
         let log = |message| self.log(MessageType::Warning, message);
         let (documents, board, queue) = (self.documents, &self.board, self.queue);
-        let background =
-            BackgroundAnalysis { project, reads, lint, inputs, data, comparison, documents, board, queue, log: &log };
+        let background = BackgroundAnalysis {
+            project,
+            input_log: reads,
+            lint,
+            inputs,
+            data,
+            comparison,
+            documents,
+            board,
+            queue,
+            log: &log,
+        };
         std::thread::scope(|scope| {
             let builder = std::thread::Builder::new().stack_size(STACK_BYTES);
             if let Err(error) = builder.spawn_scoped(scope, || background.run(&waiting)) {
                 self.log(MessageType::Error, format!("no thread could be started: {error}"));
             }
-            let mut next = Next::Session;
-            while next == Next::Session {
+            let mut next = NextStep::NewSession;
+            while next == NextStep::NewSession {
                 // Only now is it certain that the background thread has the current project.
                 if std::mem::take(&mut state.has_changed_sources) {
                     self.board.namelists.invalidate();
@@ -156,38 +171,38 @@ impl Worker<'_> {
     }
 
     /// Runs jobs until the analysis session must end, for example because its cached results may be out of date.
-    fn serve(&self, session: &Session<'_, Assist>, state: &mut WorkerState, waiting: &WaitingDocuments) -> Next {
+    fn serve(&self, session: &Session<'_, Assist>, state: &mut WorkerState, waiting: &WaitingDocuments) -> NextStep {
         let search = ModuleSearch::new(session.project().options());
         // The document that was edited during this session. The session's record of its exports may be out of date.
         let mut edited: Option<PathBuf> = None;
         for _ in 0..MAX_SESSION_LENGTH {
-            let Some(job) = self.queue.next() else { return Next::Stop };
+            let Some(job) = self.queue.next() else { return NextStep::Stop };
             let path = match &job {
-                Job::Configure => return Next::Settings,
+                Job::Configure => return NextStep::ReloadSettings,
                 Job::Refresh(files) => {
                     let has_new_modules = self.refresh(files, &search, state);
-                    return if has_new_modules { Next::Project } else { Next::Session };
+                    return if has_new_modules { NextStep::RebuildProject } else { NextStep::NewSession };
                 }
                 Job::Answer(_, path) | Job::Check(path) => path.clone(),
             };
             let Some(document) = self.documents.get(&path) else {
-                state.known.remove(&path);
+                state.analyses.remove(&path);
                 self.refuse(job);
                 continue;
             };
-            let is_known = state.known.get(&path).is_some_and(|analysis| analysis.document == document);
+            let is_known = state.analyses.get(&path).is_some_and(|analysis| analysis.document == document);
             // A data file is checked again when the catalogue has changed.
             if !is_known || !document.is_fortran && matches!(job, Job::Check(_)) {
                 if edited.as_ref().is_some_and(|edited| *edited != path) {
                     self.queue.put_back(job);
-                    return Next::Session;
+                    return NextStep::NewSession;
                 }
-                let is_edit = document.is_fortran && state.known.contains_key(&path);
+                let is_edit = document.is_fortran && state.analyses.contains_key(&path);
                 if is_edit && state.reindex(&search, &path) {
-                    state.known.retain(|analysed_path, _| *analysed_path == path);
+                    state.analyses.retain(|analysed_path, _| *analysed_path == path);
                     self.check_all();
                     self.queue.put_back(job);
-                    return Next::Project;
+                    return NextStep::RebuildProject;
                 }
                 if is_edit {
                     edited = Some(path.clone());
@@ -198,19 +213,19 @@ impl Worker<'_> {
                 let outcome = self.analyse(session, &path, &document);
                 self.board.publish(&path, &document, &outcome.findings);
                 waiting.add(path.clone());
-                state.known.insert(path.clone(), DocumentAnalysis { document, outcome });
+                state.analyses.insert(path.clone(), DocumentAnalysis { document, outcome });
             }
-            if let (Job::Answer(request, _), Some(analysis)) = (job, state.known.get(&path)) {
+            if let (Job::Answer(request, _), Some(analysis)) = (job, state.analyses.get(&path)) {
                 let id = request.id.clone();
                 let response = answers::answer(request, &path, analysis, session, &self.board);
                 let response = match self.queue.end_request() {
                     true => response,
-                    false => cancelled(id),
+                    false => cancelled_response(id),
                 };
                 self.send(response.into());
             }
         }
-        Next::Session
+        NextStep::NewSession
     }
 
     /// Handles files that changed on disk, and returns whether their modules have changed.
@@ -218,7 +233,7 @@ impl Worker<'_> {
         let is_new: Vec<bool> = files.iter().map(|path| state.reindex(search, path)).collect();
         let is_source = |path: &PathBuf| self.documents.get(path).is_none_or(|document| document.is_fortran);
         state.has_changed_sources |= files.iter().any(is_source);
-        state.known.clear();
+        state.analyses.clear();
         self.board.forget_closed(self.documents);
         self.check_all();
         is_new.contains(&true)
@@ -239,12 +254,12 @@ impl Worker<'_> {
         let analyse = || {
             if !document.is_fortran {
                 let mut findings = self.check_namelist(path, document);
-                session.ask(|assist, _| assist.options().levels.apply(&mut findings));
+                session.query(|assist, _| assist.options().levels.apply(&mut findings));
                 return AssistOutcome { findings, ..AssistOutcome::default() };
             }
             let view = session.project().view(path, document.text.as_bytes());
             Assist::merge_branches(&view, &|view| {
-                session.ask_about(view, |assist, context| {
+                session.query_file(view, |assist, context| {
                     let (outcome, options) = (assist.analyse(view, context), assist.options());
                     let reporter = Reporter { rules: options.rules, levels: &options.levels };
                     AssistOutcome {
@@ -281,6 +296,6 @@ impl Worker<'_> {
 }
 
 /// Returns the response to a cancelled request.
-pub(super) fn cancelled(id: lsp_server::RequestId) -> Response {
+pub(super) fn cancelled_response(id: lsp_server::RequestId) -> Response {
     Response::new_err(id, ErrorCode::RequestCanceled as i32, "cancelled".to_owned())
 }

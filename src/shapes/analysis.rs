@@ -13,7 +13,7 @@ use camfort_solve::DecisionProcedure;
 use camfort_solve::conditions::SharedAnswers;
 
 use super::file::{FileRequest, FileShapes};
-use super::kept::{DescribeReads, ShapesOfFile};
+use super::kept::{DescribeReads, FileShapeSummary};
 use super::listed::ListedProcedure;
 use super::reasons::Mitigation;
 use super::rules;
@@ -26,7 +26,7 @@ pub struct ShapeOptions {
     /// The decision procedure that checks conditions on extents and subscripts.
     pub solver: DecisionProcedure,
     /// Whether to also report checks that fail only for some values.
-    pub possible: bool,
+    pub report_possible: bool,
     /// The rules that `allow` comments can name.
     pub rules: Registry,
     /// The severities of the rules.
@@ -60,21 +60,23 @@ pub struct Shapes {
 impl Shapes {
     /// Sets the model of the whole program, which may be shared with other analyses.
     pub fn set_program(&mut self, program: Arc<ProgramModel>) {
-        self.cache =
-            program.cache.as_ref().map(|cache| cache.with_variant(&(self.options.solver, self.options.possible)));
+        self.cache = program
+            .cache
+            .as_ref()
+            .map(|cache| cache.with_variant(&(self.options.solver, self.options.report_possible)));
         self.program = program;
     }
 
     /// Returns the findings of the A rules in one configuration of a file, before levels and `allow` comments apply.
-    pub fn findings(&self, view: &FileView<'_>, context: &Context<'_, ShapesOfFile>) -> Vec<Finding> {
-        context.summaries.of_view(view).findings(view, self.options.describe_reads)
+    pub fn findings(&self, view: &FileView<'_>, context: &Context<'_, FileShapeSummary>) -> Vec<Finding> {
+        context.summaries.view_summary(view).findings(view, self.options.describe_reads)
     }
 
     /// Formats the proof obligations of a file and their verdicts as text.
     pub fn dump(
         &self,
         view: &FileView<'_>,
-        summaries: &SummaryLookup<'_, ShapesOfFile>,
+        summaries: &SummaryLookup<'_, FileShapeSummary>,
         solver: DecisionProcedure,
     ) -> String {
         super::file::dump(view, &self.program, summaries, solver, self.facts(view))
@@ -83,8 +85,8 @@ impl Shapes {
     /// Returns the whole-program facts that apply to a file. Derived facts depend on the constants of the primary
     /// preprocessor configuration, so other configurations get only the facts that the user stated.
     fn facts(&self, view: &FileView<'_>) -> ProgramFacts<'_> {
-        static UNKNOWN: LazyLock<ProgramModel> = LazyLock::new(ProgramModel::default);
-        let program = if view.configuration().is_primary() { &*self.program } else { &*UNKNOWN };
+        static EMPTY_PROGRAM: LazyLock<ProgramModel> = LazyLock::new(ProgramModel::default);
+        let program = if view.configuration().is_primary() { &*self.program } else { &*EMPTY_PROGRAM };
         ProgramFacts { derived: &program.data, effects: &program.effects, stated: &self.options.facts }
     }
 }
@@ -96,7 +98,7 @@ impl Analysis for Shapes {
     const NEEDS_WHOLE_PROGRAM: bool = true;
     const NEEDS_UNUSED_DECLARATIONS: bool = false;
     type Options = ShapeOptions;
-    type Summary = ShapesOfFile;
+    type Summary = FileShapeSummary;
     type Outcome = ShapesOutcome;
 
     fn new(options: ShapeOptions) -> Self {
@@ -112,15 +114,20 @@ impl Analysis for Shapes {
         self.program.callee_files(view)
     }
 
-    fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, ShapesOfFile>) -> ShapesOfFile {
-        let ShapeOptions { solver, possible, rules, .. } = self.options;
-        let request =
-            FileRequest { solver, answers: self.answers.clone(), facts: self.facts(view), possible, dump: false };
+    fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileShapeSummary>) -> FileShapeSummary {
+        let ShapeOptions { solver, report_possible: possible, rules, .. } = self.options;
+        let request = FileRequest {
+            solver,
+            answers: self.answers.clone(),
+            facts: self.facts(view),
+            report_possible: possible,
+            dump: false,
+        };
         let summarise = || {
             let schedule = Schedule::new(view, &self.program, summaries);
             let results = schedule.run(schedule.new_components(), &request, self.cache.as_ref());
             let shapes = FileShapes::new(schedule.calls(), results);
-            let (certain_units, mut shapes) = (shapes.units_with_certain_findings(), shapes.kept());
+            let (certain_units, mut shapes) = (shapes.units_with_certain_findings(), shapes.into_cached());
             if certain_units.is_empty() {
                 return shapes;
             }
@@ -129,20 +136,20 @@ impl Analysis for Shapes {
             for (names, reason) in [reduced, (view.names_in_any_build(), Mitigation::ConditionalConstant)] {
                 let Some(view) = names.map(|names| view.with_names(names)) else { continue };
                 let schedule = Schedule::new(&view, &self.program, summaries);
-                let results = schedule.run(schedule.components_around(&certain_units), &request, None);
-                shapes.downgrade_unconfirmed(&FileShapes::new(schedule.calls(), results).kept(), &reason);
+                let results = schedule.run(schedule.components_containing_or_calling(&certain_units), &request, None);
+                shapes.downgrade_unconfirmed(&FileShapes::new(schedule.calls(), results).into_cached(), &reason);
             }
             shapes
         };
-        rules.deserialising(|| summaries.load_or(self.cache.as_ref(), view, &summarise))
+        rules.deserialise_with(|| summaries.load_or_summarise(self.cache.as_ref(), view, &summarise))
     }
 
-    fn analyse(&self, view: &FileView<'_>, context: &Context<'_, ShapesOfFile>) -> ShapesOutcome {
-        let file_shapes = context.summaries.of_view(view);
-        let (counts, procedures) = (file_shapes.counts, file_shapes.listed.clone());
+    fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileShapeSummary>) -> ShapesOutcome {
+        let file_shapes = context.summaries.view_summary(view);
+        let (counts, procedures) = (file_shapes.counts, file_shapes.listed_procedures.clone());
         let mut findings = view.front_end_findings();
         findings.extend(file_shapes.findings(view, self.options.describe_reads));
-        let ShapeOptions { rules, levels, possible, .. } = &self.options;
+        let ShapeOptions { rules, levels, report_possible: possible, .. } = &self.options;
         let was_run = |rule: &Rule| rule.is_reported_by(Self::NAME) && (rule.options.is_empty() || *possible);
         let findings = Allowances::unsuppressed(&view.tree().source, *rules, levels, findings, was_run);
         ShapesOutcome { findings, counts, procedures }
@@ -155,7 +162,7 @@ impl Analysis for Shapes {
         for outcome in other_outcomes {
             merged.counts.add(&outcome.counts);
             let is_new = |new: &ListedProcedure| {
-                view.texts().in_root(new.span())
+                view.texts().is_in_root(new.span())
                     && merged.procedures.iter().all(|procedure| procedure.span() != new.span())
             };
             let new: Vec<ListedProcedure> = outcome.procedures.into_iter().filter(is_new).collect();

@@ -15,9 +15,13 @@ use crate::forward::{
 impl ObligationCollector {
     /// Checks that an explicit-shape dummy array does not shift the elements of a whole array of the same rank that is
     /// passed to it. Elements shift if the extents differ, as with `a(0:n,m)` passed to `b(n,m)`.
-    pub(super) fn dummy_bounds(&mut self, point: &mut Point<'_, '_>, argument: &ExplicitArgument<'_>) -> Option<()> {
+    pub(super) fn check_dummy_bounds(
+        &mut self,
+        point: &mut Point<'_, '_>,
+        argument: &ExplicitArgument<'_>,
+    ) -> Option<()> {
         let ExplicitArgument { dummy, actual, extents, lower_bounds, .. } = argument;
-        let dimensions = point.whole_array(actual).filter(|dimensions| dimensions.len() == extents.len())?;
+        let dimensions = point.whole_array_dimensions(actual).filter(|dimensions| dimensions.len() == extents.len())?;
         // An array of one element is a placeholder for an argument that the call does not use.
         if dimensions
             .iter()
@@ -25,13 +29,13 @@ impl ObligationCollector {
         {
             return None;
         }
-        let actual_extents = dimensions.iter().map(DimensionBounds::distance).collect::<Option<Vec<_>>>()?;
+        let actual_extents = dimensions.iter().map(DimensionBounds::signed_extent).collect::<Option<Vec<_>>>()?;
         if has_same_layout(&actual_extents, extents) || is_reshaped(&actual_extents, extents) {
             return None;
         }
         let mut requirements = Vec::new();
         for (index, dimension) in dimensions.iter().enumerate() {
-            let mut harmless = vec![Condition::equal(&dimension.distance()?, &extents[index])?];
+            let mut harmless = vec![Condition::equal(&dimension.signed_extent()?, &extents[index])?];
             // A different extent shifts nothing if the dummy argument has only one column.
             let single_column_conditions =
                 extents[index + 1..].iter().map(|extent| Condition::at_most(extent, &constant(1)));
@@ -48,16 +52,16 @@ impl ObligationCollector {
             return None;
         }
         let range = |lower: &Term, extent: &Term| {
-            let upper = point.unit.store.places.text(&sum(lower, extent)?.checked_add_constant(-1)?);
+            let upper = point.unit.store.variables.text(&sum(lower, extent)?.checked_add_constant(-1)?);
             Some(if lower.as_constant() == Some(1) {
                 upper
             } else {
-                format!("{}:{upper}", point.unit.store.places.text(lower))
+                format!("{}:{upper}", point.unit.store.variables.text(lower))
             })
         };
         let actual_bounds = dimensions
             .iter()
-            .map(|dimension| range(&dimension.lower, &dimension.distance()?))
+            .map(|dimension| range(&dimension.lower, &dimension.signed_extent()?))
             .collect::<Option<Vec<_>>>()?;
         let dummy_bounds = lower_bounds.iter().zip(extents).map(|(lower, extent)| range(lower, extent));
         let array = point.text(actual.span);
@@ -74,11 +78,15 @@ impl ObligationCollector {
         let has_columns = trailing_dimensions
             .filter(|(extent, actual_dimension)| extent.as_constant().is_none() && !has_extent_one(actual_dimension));
         let has_columns = has_columns.filter_map(|(extent, _)| Condition::at_most(&constant(2), extent));
-        self.under(Condition::all(has_elements.chain(has_columns)), |collector| {
+        self.under_condition(Condition::all(has_elements.chain(has_columns)), |collector| {
             let subjects = vec![array, dummy.to_string()];
-            if let Some(anomaly) =
-                collector.anomaly(&rules::DUMMY_BOUNDS_DIFFER, actual.span, intended_condition, message, subjects)
-            {
+            if let Some(anomaly) = collector.record_anomaly(
+                &rules::DUMMY_BOUNDS_DIFFER,
+                actual.span,
+                intended_condition,
+                message,
+                subjects,
+            ) {
                 anomaly.mitigation = (extents.len() == 1).then_some(Mitigation::VectorRoutine);
             }
         });
@@ -87,34 +95,34 @@ impl ObligationCollector {
 
     /// Checks that each string argument of a call is at least as long as its scalar dummy argument (Fortran 2023,
     /// 15.5.2.5).
-    pub(super) fn string_lengths(&mut self, point: &mut Point<'_, '_>, call: &ProcedureCall<'_>) -> Option<()> {
+    pub(super) fn check_string_lengths(&mut self, point: &mut Point<'_, '_>, call: &ProcedureCall<'_>) -> Option<()> {
         let callee = call.callee()?;
         if !callee.dummies.iter().any(|dummy| dummy.type_.is_some_and(|type_| type_.length.is_some())) {
             return None;
         }
         let mut binding = CallSubstitution::new(callee, call.site);
         for (position, dummy) in callee.dummies.iter().enumerate() {
-            if let (Some(dummy_length), Some(actual)) = (dummy.string_length(), binding.actual(position))
+            if let (Some(dummy_length), Some(actual)) = (dummy.string_length(), binding.actual_argument(position))
                 && let Some(length) = string_length(point, actual).filter(|&length| length < dummy_length)
             {
                 let subject = Subject::Sizes {
-                    there: Amount::new(
+                    available: Amount::new(
                         format!("argument {} of '{}' has the length", position + 1, callee.name),
                         constant(length),
                     )
-                    .with_owner(callee.name.to_string()),
-                    needed: Amount::new(
+                    .with_quoted_code(callee.name.to_string()),
+                    required: Amount::new(
                         format!("the dummy argument '{}' has the length", dummy.name),
                         constant(dummy_length),
                     )
-                    .with_owner(dummy.name.to_string()),
+                    .with_quoted_code(dummy.name.to_string()),
                 };
-                let accesses = binding.accesses(point, &dummy.footprint);
+                let accesses = binding.translate_accesses(point, &dummy.footprint);
                 let fit_conditions =
                     accesses.iter().filter_map(|last| Condition::at_most(&last.position, &constant(length)));
                 let tolerance = Some(Tolerance::UnusedSurplus(Condition::all(fit_conditions)));
                 let rule = &rules::SUBSTRING_OUT_OF_BOUNDS;
-                self.require_tolerantly(rule, actual.span, Some(Condition::False), subject, tolerance);
+                self.require_with_tolerance(rule, actual.span, Some(Condition::False), subject, tolerance);
             }
         }
         Some(())
@@ -126,7 +134,7 @@ impl ObligationCollector {
 /// holds if, apart from calls, the previous reference is not an assignment and the next one refills the array.
 pub(super) fn is_work_space(point: &Point<'_, '_>, actual: &Expression) -> bool {
     let ExpressionKind::Reference(array) = &actual.kind else { return false };
-    let mut mentions = references(point, array);
+    let mut mentions = array_mentions(point, array);
     let is_last_use = mentions.last().is_none_or(|&(id, ..)| id <= point.statement);
     mentions.retain(|&(.., access)| access != Access::Argument);
     let (earlier, later_mentions) = mentions.split_at(mentions.partition_point(|&(id, ..)| id <= point.statement));
@@ -146,7 +154,7 @@ pub(super) fn is_work_space(point: &Point<'_, '_>, actual: &Expression) -> bool 
 /// Returns whether an array is a local variable that its unit only passes to procedures.
 fn is_only_passed(point: &Point<'_, '_>, actual: &Expression) -> bool {
     let ExpressionKind::Reference(array) = &actual.kind else { return false };
-    is_local(point, array) && references(point, array).iter().all(|&(.., access)| access == Access::Argument)
+    is_local(point, array) && array_mentions(point, array).iter().all(|&(.., access)| access == Access::Argument)
 }
 
 fn is_local(point: &Point<'_, '_>, array: &Reference) -> bool {
@@ -158,7 +166,7 @@ fn is_local(point: &Point<'_, '_>, array: &Reference) -> bool {
 type ArrayMention<'t> = (StatementId, &'t Reference, Access);
 
 /// Returns the references of a unit that read, assign or pass an array, in source order.
-fn references<'t>(point: &Point<'_, 't>, array: &Reference) -> Vec<ArrayMention<'t>> {
+fn array_mentions<'t>(point: &Point<'_, 't>, array: &Reference) -> Vec<ArrayMention<'t>> {
     let (tree, mut mentions) = (point.unit.code.tree, Vec::new());
     for &id in &point.unit.code.flow.statements {
         walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
@@ -195,7 +203,7 @@ fn string_length(point: &Point<'_, '_>, string: &Expression) -> Option<i64> {
         }
         ExpressionKind::Reference(reference) => {
             let variable = resolved.symbol(point.symbol(reference).filter(|_| reference.as_name().is_some())?);
-            let is_exact = variable.shape.is_none() && !variable.is_dummy && !variable.equivalenced;
+            let is_exact = variable.shape.is_none() && !variable.is_dummy && !variable.is_equivalenced;
             variable.type_.filter(|type_| is_exact && type_.is_character())?.length
         }
         ExpressionKind::Literal(_)

@@ -7,7 +7,7 @@ use camfort_semantics::names::{BaseType, SymbolType};
 use camfort_syntax::{Expression, ExpressionKind};
 
 use super::collect::ObligationCollector;
-use super::invocation::storage;
+use super::invocation::passed_element_count;
 use super::rules;
 use crate::forward::{Amount, Point, ProcedureCall, Subject};
 
@@ -27,7 +27,7 @@ type BufferArguments = (usize, usize, CountUnit);
 
 /// Returns the argument positions of the buffers that the MPI or BLAS procedure `name` certainly accesses up to their
 /// counts. A buffer that only the root process uses is omitted, because the other processes may pass a placeholder.
-fn buffers(name: &str) -> &'static [BufferArguments] {
+fn buffer_arguments(name: &str) -> &'static [BufferArguments] {
     use CountUnit::{Datatype, Increment};
     let blas = name.strip_prefix('i').filter(|rest| rest.ends_with("amax")).unwrap_or(name);
     match (name.strip_prefix("mpi_"), blas.strip_prefix(['s', 'd', 'c', 'z'])) {
@@ -47,7 +47,7 @@ fn buffers(name: &str) -> &'static [BufferArguments] {
 
 /// LAPACK procedures without their type letter. Each group has the number of arguments after LWORK in its real and in
 /// its complex versions.
-const AFTER_LWORK: &[(&str, [usize; 2])] = &[
+const ARGUMENTS_AFTER_LWORK: &[(&str, [usize; 2])] = &[
     ("gebrd gehrd gelqf gels geqlf geqrf gerqf getri ggglm gglse hesv hetrd hetrf hseqr sysv sytrd sytrf", [1, 1]),
     ("orgbr orghr orglq orgqr orgtr ormbr ormlq ormqr ormtr ungbr unghr unglq ungqr ungtr unmlq unmqr unmtr", [1, 1]),
     ("geev gelss gelsy geqp3 gesvd ggev heev hegv syev sygv", [1, 2]),
@@ -60,7 +60,8 @@ const AFTER_LWORK: &[(&str, [usize; 2])] = &[
 /// Returns the positions of WORK and LWORK in a call of the LAPACK procedure `name` with `count` arguments.
 fn work_array(name: &str, count: usize) -> Option<BufferArguments> {
     let untyped = name.strip_prefix(['s', 'd', 'c', 'z'])?;
-    let (_, after) = AFTER_LWORK.iter().find(|(names, _)| names.split(' ').any(|routine| routine == untyped))?;
+    let (_, after) =
+        ARGUMENTS_AFTER_LWORK.iter().find(|(names, _)| names.split(' ').any(|routine| routine == untyped))?;
     let work = count.checked_sub(after[usize::from(name.starts_with(['c', 'z']))] + 2)?;
     Some((work, work + 1, CountUnit::Element))
 }
@@ -75,7 +76,7 @@ fn is_empty_problem(point: &mut Point<'_, '_>, arguments: &[&Expression]) -> boo
 
 /// Tests whether LAPACK is only asked for the sizes of its work arrays, given the arguments from LWORK to INFO. One
 /// length of -1 suffices for that.
-fn is_query(point: &mut Point<'_, '_>, arguments: &[&Expression]) -> bool {
+fn is_work_size_query(point: &mut Point<'_, '_>, arguments: &[&Expression]) -> bool {
     arguments
         .iter()
         .rev()
@@ -85,7 +86,7 @@ fn is_query(point: &mut Point<'_, '_>, arguments: &[&Expression]) -> bool {
 
 impl ObligationCollector {
     /// Adds the obligations on buffer sizes for a call of MPI, BLAS or LAPACK. The project may contain the library.
-    pub(super) fn library_counts(&mut self, point: &mut Point<'_, '_>, call: &ProcedureCall<'_>) {
+    pub(super) fn check_library_buffers(&mut self, point: &mut Point<'_, '_>, call: &ProcedureCall<'_>) {
         let name = call.site.name;
         let is_library = matches!(call.site.resolution, CallResolution::Library(_))
             || call.site.form == CallForm::Undeclared
@@ -95,14 +96,15 @@ impl ObligationCollector {
         }
         let arguments: Vec<&Expression> =
             call.site.arguments.iter().map_while(|argument| argument.expression()).collect();
-        let work = work_array(name, arguments.len())
-            .filter(|&(_, lwork, _)| !is_empty_problem(point, &arguments) && !is_query(point, &arguments[lwork..]));
-        for &buffer in buffers(name).iter().chain(&work) {
-            self.buffer(point, name, &arguments, buffer);
+        let work = work_array(name, arguments.len()).filter(|&(_, lwork, _)| {
+            !is_empty_problem(point, &arguments) && !is_work_size_query(point, &arguments[lwork..])
+        });
+        for &buffer in buffer_arguments(name).iter().chain(&work) {
+            self.check_buffer(point, name, &arguments, buffer);
         }
     }
 
-    fn buffer(
+    fn check_buffer(
         &mut self,
         point: &mut Point<'_, '_>,
         procedure: &str,
@@ -114,14 +116,16 @@ impl ObligationCollector {
         let ExpressionKind::Reference(reference) = &buffer.kind else { return None };
         let variable = point.unit.code.resolved.symbol(point.symbol(reference)?);
         // The first array of a COMMON block or of an overlay may stand for all of it.
-        if variable.in_common || variable.equivalenced {
+        if variable.in_common || variable.is_equivalenced {
             return None;
         }
         let element = point.unit.code.resolved.type_of(point.unit.code.tree, point.statement, reference)?;
         let count = point.integer(count);
         let has_type = is_complex(element) == procedure.trim_start_matches('i').starts_with(['c', 'z']);
         let required_size = match unit {
-            CountUnit::Datatype(position) if is_whole_elements(&point.text(arguments.get(position)?.span), element) => {
+            CountUnit::Datatype(position)
+                if covers_whole_element(&point.text(arguments.get(position)?.span), element) =>
+            {
                 count.clone()
             }
             CountUnit::Element if has_type => count.clone(),
@@ -131,17 +135,17 @@ impl ObligationCollector {
             }
             CountUnit::Datatype(_) | CountUnit::Increment(_) | CountUnit::Element => return None,
         };
-        let available = storage(point, buffer)?;
+        let available = passed_element_count(point, buffer)?;
         let extents = point.shape(buffer).unwrap_or_default();
         let guard = extents.iter().chain([&count]).filter_map(|size| Condition::at_most(&constant(1), size));
         let condition = Condition::at_most(&required_size, &available);
         let text = point.text(buffer.span);
         let verb = if matches!(unit, CountUnit::Element) { "may use" } else { "accesses" };
         let subject = Subject::Sizes {
-            there: Amount::of_elements(format!("the buffer '{text}' has"), available).with_owner(text),
-            needed: Amount::new(format!("'{procedure}' {verb}"), required_size).with_owner(procedure),
+            available: Amount::in_elements(format!("the buffer '{text}' has"), available).with_quoted_code(text),
+            required: Amount::new(format!("'{procedure}' {verb}"), required_size).with_quoted_code(procedure),
         };
-        self.under(Condition::all(guard), |collector| {
+        self.under_condition(Condition::all(guard), |collector| {
             collector.require(&rules::COUNT_EXCEEDS_BUFFER, buffer.span, condition, subject);
         });
         Some(())
@@ -153,7 +157,7 @@ fn is_complex(type_: SymbolType) -> bool {
 }
 
 /// Returns whether one value of a predefined MPI datatype is at least as large as one buffer element of type `element`.
-fn is_whole_elements(datatype: &str, element: SymbolType) -> bool {
+fn covers_whole_element(datatype: &str, element: SymbolType) -> bool {
     MPI_DATATYPES.iter().filter(|(name, ..)| *name == datatype).any(|&(_, base, kind)| {
         let value = SymbolType { kind: Some(kind), ..SymbolType::plain(base) };
         let class = |type_: SymbolType| (type_.is_integer(), type_.is_real(), is_complex(type_));

@@ -12,8 +12,8 @@ use camfort_syntax::{
 
 use super::rules;
 use crate::forward::{
-    Anomaly, LoopRegionId, Obligation, Point, StatementObligations, Subject, Tolerance, extent_between, result_shape,
-    step_of,
+    Anomaly, LoopRegionId, Obligation, Point, StatementObligations, Subject, Tolerance, constant_step, extent_between,
+    result_shape,
 };
 
 /// The maximum number of operands of `.and.` or `.or.` that guard a later operand individually. More are combined into
@@ -27,7 +27,7 @@ pub(super) type Extents = Option<Vec<Term>>;
 #[derive(Default)]
 pub(super) struct ObligationCollector {
     /// The obligations collected so far.
-    pub found: StatementObligations,
+    pub obligations: StatementObligations,
     /// The conditions under which the subexpression that is being visited is evaluated.
     guard: Vec<Condition>,
     /// The loops within the statement, such as implied DOs, that enclose the subexpression that is being visited.
@@ -39,11 +39,11 @@ pub(super) struct ObligationCollector {
 impl ObligationCollector {
     /// Adds the obligation that `condition` holds at `span`. Does nothing if `condition` is `None`.
     pub(super) fn require(&mut self, rule: &'static Rule, span: Span, condition: Option<Condition>, subject: Subject) {
-        self.require_tolerantly(rule, span, condition, subject, None);
+        self.require_with_tolerance(rule, span, condition, subject, None);
     }
 
     /// Adds an obligation, with the reason why a violation may be harmless, if there is one.
-    pub(super) fn require_tolerantly(
+    pub(super) fn require_with_tolerance(
         &mut self,
         rule: &'static Rule,
         span: Span,
@@ -55,12 +55,12 @@ impl ObligationCollector {
         let guard = self.guard();
         if condition != Condition::True {
             let regions = self.regions.clone();
-            self.found.obligations.push(Obligation { rule, span, guard, condition, regions, subject, tolerance });
+            self.obligations.obligations.push(Obligation { rule, span, guard, condition, regions, subject, tolerance });
         }
     }
 
     /// Runs `visit` on a part of the statement that is executed only if `condition` holds.
-    pub(super) fn under<R>(&mut self, condition: Condition, visit: impl FnOnce(&mut Self) -> R) -> R {
+    pub(super) fn under_condition<R>(&mut self, condition: Condition, visit: impl FnOnce(&mut Self) -> R) -> R {
         self.guard.push(condition);
         let result = visit(self);
         self.guard.pop();
@@ -68,19 +68,19 @@ impl ObligationCollector {
     }
 
     /// Visits a part of the statement that is inside an implied DO or another loop of the same statement.
-    pub(super) fn inside<R>(
+    pub(super) fn inside_loop<R>(
         &mut self,
         point: &mut Point<'_, '_>,
         visit: impl FnOnce(&mut Self, &mut Point<'_, '_>, LoopRegionId) -> R,
     ) -> R {
-        let region = point.unit.store.local_region(point.region());
-        point.chain.push(region);
+        let region = point.unit.store.add_local_region(point.region());
+        point.enclosing_loops.push(region);
         self.regions.push(region);
-        let bound = point.bound.len();
+        let bound = point.bound_names.len();
         let result = visit(self, point, region);
-        point.bound.truncate(bound);
+        point.bound_names.truncate(bound);
         self.regions.pop();
-        point.chain.pop();
+        point.enclosing_loops.pop();
         result
     }
 
@@ -92,7 +92,7 @@ impl ObligationCollector {
 
     /// Records an anomaly: suspicious code that is intended only if the condition `intended_condition` holds. Anomalies inside an
     /// implied DO or another loop of the statement are ignored. Returns the recorded anomaly.
-    pub(super) fn anomaly(
+    pub(super) fn record_anomaly(
         &mut self,
         rule: &'static Rule,
         span: Span,
@@ -100,9 +100,16 @@ impl ObligationCollector {
         message: String,
         subjects: Vec<String>,
     ) -> Option<&mut Anomaly> {
-        let anomaly =
-            Anomaly { rule, span, guard: self.guard(), meant: intended_condition, message, subjects, mitigation: None };
-        self.regions.is_empty().then(|| self.found.anomalies.push_mut(anomaly))
+        let anomaly = Anomaly {
+            rule,
+            span,
+            guard: self.guard(),
+            harmless_if: intended_condition,
+            message,
+            subjects,
+            mitigation: None,
+        };
+        self.regions.is_empty().then(|| self.obligations.anomalies.push_mut(anomaly))
     }
 
     /// Collects the obligations of an expression and its subexpressions, and returns the expression's extents.
@@ -130,7 +137,7 @@ impl ObligationCollector {
             }
             ExpressionKind::Substring(inner, list) => {
                 self.shape(point, inner);
-                self.list(point, list);
+                self.argument_list(point, list);
                 None
             }
             ExpressionKind::Conditional(branches, _) => {
@@ -148,7 +155,7 @@ impl ObligationCollector {
     }
 
     /// Collects the obligations of each item in an argument list. Subscript lists are handled elsewhere.
-    pub(super) fn list(&mut self, point: &mut Point<'_, '_>, list: &ArgumentList) {
+    pub(super) fn argument_list(&mut self, point: &mut Point<'_, '_>, list: &ArgumentList) {
         for item in &list.items {
             self.argument(point, item);
         }
@@ -187,9 +194,9 @@ impl ObligationCollector {
                         before = vec![point.unit.store.named_if_long(Condition::all(before), region)];
                     }
                     let guard = Condition::all(before.iter().cloned());
-                    let first = self.found.obligations.len();
-                    let shape = self.under(guard, |collector| collector.shape(point, operand));
-                    self.short_circuits(point, first, &before);
+                    let first = self.obligations.obligations.len();
+                    let shape = self.under_condition(guard, |collector| collector.shape(point, operand));
+                    self.check_short_circuit(point, first, &before);
                     shape
                 }
                 BinaryOperator::Power
@@ -210,7 +217,7 @@ impl ObligationCollector {
             };
             self.defined_operation(point, operand);
             if !is_defined {
-                (result, shaped) = self.with_operand(point, (result, shaped), (shape, operand.span));
+                (result, shaped) = self.add_operand(point, (result, shaped), (shape, operand.span));
             }
             last = operand;
         }
@@ -224,7 +231,7 @@ impl ObligationCollector {
         operands: impl Iterator<Item = (Extents, Span)>,
     ) -> Extents {
         operands
-            .reduce(|before, operand| self.with_operand(point, before, operand))
+            .reduce(|before, operand| self.add_operand(point, before, operand))
             .map_or(Some(Vec::new()), |result| result.0)
     }
 
@@ -242,7 +249,7 @@ impl ObligationCollector {
 
     /// Adds one operand to an elementwise operation. Returns the shape of the result and the span of the first array
     /// operand, which determines that shape.
-    fn with_operand(
+    fn add_operand(
         &mut self,
         point: &Point<'_, '_>,
         before: (Extents, Span),
@@ -252,11 +259,11 @@ impl ObligationCollector {
         let shaped = if is_array(&before.0) { before.1 } else { operand.1 };
         let are_arrays = is_array(&before.0) && is_array(&operand.0);
         let with_text = |(shape, span)| (shape, if are_arrays { point.text(span) } else { String::new() });
-        (self.conforming(&rules::SHAPES_DIFFER, operand.1, with_text(before), with_text(operand)), shaped)
+        (self.require_conformance(&rules::SHAPES_DIFFER, operand.1, with_text(before), with_text(operand)), shaped)
     }
 
     /// Adds the obligation that two operands of an elementwise operation have the same shape, and returns that shape.
-    pub(super) fn conforming(
+    pub(super) fn require_conformance(
         &mut self,
         rule: &'static Rule,
         span: Span,
@@ -282,14 +289,14 @@ impl ObligationCollector {
                 dimension: index + 1,
             };
             self.require(rule, span, Condition::equal(left_extent, right_extent), subject);
-            self.found.operands.extend([left_extent.clone(), right_extent.clone()]);
+            self.obligations.operand_extents.extend([left_extent.clone(), right_extent.clone()]);
         }
         Some(left)
     }
 
     fn reference(&mut self, point: &mut Point<'_, '_>, reference: &Reference, span: Span) -> Extents {
         if let Some(name) = reference.as_name()
-            && point.bound.iter().any(|(bound, _)| *bound == name.name)
+            && point.bound_names.iter().any(|(bound, _)| *bound == name.name)
         {
             return Some(Vec::new());
         }
@@ -311,13 +318,13 @@ impl ObligationCollector {
                 PartClass::Scalar if index == 0 && has_unknown_rank(point, reference) => None,
                 PartClass::Scalar | PartClass::Constant => Some(Vec::new()),
                 PartClass::Substring => {
-                    part.lists.iter().for_each(|list| self.list(point, list));
+                    part.lists.iter().for_each(|list| self.argument_list(point, list));
                     Some(Vec::new())
                 }
                 PartClass::Function if reference.parts.len() == 1 => self.function(point, reference, part),
                 PartClass::Function => {
-                    part.lists.iter().for_each(|list| self.list(point, list));
-                    self.procedure(point, reference);
+                    part.lists.iter().for_each(|list| self.argument_list(point, list));
+                    self.procedure_reference(point, reference);
                     None
                 }
                 PartClass::Array { .. }
@@ -325,7 +332,7 @@ impl ObligationCollector {
                 | PartClass::Intrinsic
                 | PartClass::StructureConstructor
                 | PartClass::Unknown => {
-                    part.lists.iter().for_each(|list| self.list(point, list));
+                    part.lists.iter().for_each(|list| self.argument_list(point, list));
                     None
                 }
             };
@@ -347,7 +354,7 @@ impl ObligationCollector {
                 shapes.push((shape, expression));
             }
         }
-        self.procedure(point, reference);
+        self.procedure_reference(point, reference);
         let symbol = point.symbol(reference)?;
         let Some(interface) = point.unit.code.resolved.symbol(symbol).kind.interface() else {
             return result_shape(point, reference);
@@ -380,16 +387,16 @@ impl ObligationCollector {
     /// Visits an implied DO and returns its number of values, if every iteration yields the same number.
     pub(super) fn implied_do(&mut self, point: &mut Point<'_, '_>, implied: &ImpliedDo) -> Option<Term> {
         let (lower, upper) = (point.integer(&implied.lower), point.integer(&implied.upper));
-        let step = implied.step.as_ref().map_or(Some(1), |step| step_of(point, step));
+        let step = implied.step.as_ref().map_or(Some(1), |step| constant_step(point, step));
         let name = implied.variable.name;
         let trips = step.and_then(|step| section_extent(&lower, &upper, step));
-        let (count_per_iteration, counter_variables) = self.inside(point, |collector, point, region| {
+        let (count_per_iteration, counter_variables) = self.inside_loop(point, |collector, point, region| {
             let text = point.unit.code.tree.names.text(name).to_owned();
-            let (range, value) = point.unit.store.counter(region, text, lower, upper, step);
+            let (range, value) = point.unit.store.add_counter(region, text, lower, upper, step);
             let mut variables = Vec::new();
-            camfort_math::symbolic::places_of(&value, &mut variables);
-            point.bound.push((name, value));
-            let count_per_iteration = collector.under(range, |collector| {
+            camfort_math::symbolic::collect_variables(&value, &mut variables);
+            point.bound_names.push((name, value));
+            let count_per_iteration = collector.under_condition(range, |collector| {
                 let mut count = Some(constant(0));
                 for item in &implied.items {
                     let item_count = collector.element_count(point, item);
@@ -401,9 +408,10 @@ impl ObligationCollector {
         });
         let count_per_iteration = count_per_iteration?;
         let mut count_variables = Vec::new();
-        camfort_math::symbolic::places_of(&count_per_iteration, &mut count_variables);
-        let is_loop_local =
-            |variable: &camfort_math::symbolic::SymbolicVariable| place_is_new(&place_regions(point, variable), point);
+        camfort_math::symbolic::collect_variables(&count_per_iteration, &mut count_variables);
+        let is_loop_local = |variable: &camfort_math::symbolic::SymbolicVariable| {
+            is_inside_statement(&variable_region(point, variable), point)
+        };
         if count_variables.iter().any(|variable| counter_variables.contains(variable) || is_loop_local(variable)) {
             return None;
         }
@@ -426,14 +434,14 @@ fn has_unknown_rank(point: &Point<'_, '_>, reference: &Reference) -> bool {
 }
 
 /// Returns the loop (as a `LoopRegionId`) in which a symbolic variable was created.
-fn place_regions(point: &Point<'_, '_>, variable: &camfort_math::symbolic::SymbolicVariable) -> LoopRegionId {
-    point.unit.store.places.info(*variable).region
+fn variable_region(point: &Point<'_, '_>, variable: &camfort_math::symbolic::SymbolicVariable) -> LoopRegionId {
+    point.unit.store.variables.info(*variable).region
 }
 
 /// Returns whether the loop `region` lies inside the current statement, as an implied DO does.
-fn place_is_new(region: &LoopRegionId, point: &Point<'_, '_>) -> bool {
+fn is_inside_statement(region: &LoopRegionId, point: &Point<'_, '_>) -> bool {
     let loop_region = &point.unit.store.regions[*region];
-    loop_region.first > loop_region.end && !point.chain.contains(region)
+    loop_region.first > loop_region.last && !point.enclosing_loops.contains(region)
 }
 
 /// Returns the number of elements of a section, or of iterations of a loop.

@@ -11,7 +11,7 @@ use camfort_math::symbolic::Term;
 use camfort_project::program::calls::{CallSite, FileCalls, PublicProcedures};
 use camfort_project::program::{CallChanges, DeclaredArrays, InitialValues, ProgramEffects, ProgramModel};
 use camfort_project::workspace::{FileView, SummaryLookup};
-use camfort_semantics::flow::{canonical, unit_flow};
+use camfort_semantics::flow::{canonical_symbol, unit_flow};
 use camfort_semantics::names::{Resolved, SymbolId};
 use camfort_semantics::procedures::ProcedureLocation;
 use camfort_semantics::values::ArrayKey;
@@ -21,9 +21,9 @@ use camfort_syntax::{DummyArgument, Expression, StatementId, Tree, UnitId};
 use serde::{Deserialize, Serialize};
 
 use super::collect::ObligationCollector;
-use super::kept::{OutOfBoundsFinding, ShapesOfFile};
+use super::kept::{FileShapeSummary, OutOfBoundsFinding};
 use super::listed::{ListedProcedure, UndecidedStatement};
-use super::mitigation::{ReportedOverruns, mitigation, within_actual};
+use super::mitigation::{ReportedOverruns, mitigation, within_actual_condition};
 use super::reasons::Mitigation;
 use super::schedule::{Schedule, ScheduledComponent};
 use super::storage::element_count;
@@ -31,13 +31,13 @@ use super::{invocation, provenance, rules, statement, text};
 use crate::forward::{
     Callees, CheckedStatement, Footprint, NotAnalysed, ObligationSource, Point, PointVisitor, ProcedureSummary,
     ProgramFacts, StatementObligations, SymbolicUnit, UnitCode, UnitParts, Verdict, VerdictCounts, check_statement,
-    note_provisos, regions,
+    record_provisos, regions,
 };
 
 /// Generates the proof obligations about array shapes and bounds for each statement.
-struct ShapeSource;
+struct ShapeObligationSource;
 
-impl ObligationSource for ShapeSource {
+impl ObligationSource for ShapeObligationSource {
     fn obligations(&self, point: &mut Point<'_, '_>) -> StatementObligations {
         statement::obligations(point)
     }
@@ -46,15 +46,15 @@ impl ObligationSource for ShapeSource {
         ObligationCollector::default().shape(point, expression)
     }
 
-    fn storage(&self, point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
-        invocation::storage(point, actual)
+    fn passed_element_count(&self, point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
+        invocation::passed_element_count(point, actual)
     }
 }
 
 /// A finding that depends on a *proviso*: a condition that drops or downgrades the finding if every call of the
 /// procedure in this file satisfies it.
 #[derive(Clone, Serialize, Deserialize)]
-enum Provisional {
+enum ProvisionalFinding {
     /// A finding that the code requires two extents to be equal. It is dropped if they are equal at every call.
     Equality(Box<Finding>),
     /// A finding about an access beyond the end of a dummy array, by its index among the unit's findings. The finding
@@ -67,22 +67,24 @@ enum Provisional {
 struct UnitShapes {
     findings: Vec<Finding>,
     /// The findings that are dropped or downgraded if a condition holds at every call, in the order of the statements.
-    provisional: Vec<Provisional>,
+    provisional: Vec<ProvisionalFinding>,
     counts: VerdictCounts,
     undecided: Vec<UndecidedStatement>,
-    leaving: Vec<OutOfBoundsFinding>,
+    out_of_bounds: Vec<OutOfBoundsFinding>,
     dump: String,
 }
 
 impl UnitShapes {
     /// Reports, drops or downgrades each finding that depends on the procedure's calls. For each such finding,
     /// `proviso_results` is whether its condition holds at every call. `proviso_results` is empty if there are no calls.
-    fn settle(&mut self, proviso_results: &[bool]) {
+    fn resolve_provisional(&mut self, proviso_results: &[bool]) {
         for (number, provisional) in std::mem::take(&mut self.provisional).into_iter().enumerate() {
             match (provisional, proviso_results.get(number) == Some(&true)) {
-                (Provisional::Equality(finding), false) => self.findings.push(*finding),
-                (Provisional::Overrun(index), true) => self.findings[index].lower(Mitigation::LargerActual),
-                (Provisional::Equality(_), true) | (Provisional::Overrun(_), false) => {}
+                (ProvisionalFinding::Equality(finding), false) => self.findings.push(*finding),
+                (ProvisionalFinding::Overrun(index), true) => {
+                    self.findings[index].lower_severity(Mitigation::LargerActual)
+                }
+                (ProvisionalFinding::Equality(_), true) | (ProvisionalFinding::Overrun(_), false) => {}
             }
         }
     }
@@ -93,15 +95,15 @@ impl UnitShapes {
 pub(super) struct ComponentShapes {
     units: Vec<(UnitId, UnitShapes, Option<Arc<ProcedureSummary>>)>,
     /// The provisos that hold at the component's calls.
-    holding: HoldingProvisos,
+    satisfied_provisos: SatisfiedProvisos,
 }
 
 /// For each callee in the file, one flag per provisional finding: whether the condition that excuses the finding holds
 /// at all calls.
 #[derive(Default, Serialize, Deserialize)]
-struct HoldingProvisos(BTreeMap<UnitId, Vec<bool>>);
+struct SatisfiedProvisos(BTreeMap<UnitId, Vec<bool>>);
 
-impl HoldingProvisos {
+impl SatisfiedProvisos {
     fn add_call(&mut self, callee: UnitId, proviso_results: &[bool]) {
         let combined_results = self.0.entry(callee).or_insert_with(|| proviso_results.to_vec());
         combined_results
@@ -121,7 +123,7 @@ pub(super) struct FileRequest<'v> {
     /// The facts about variables that hold throughout the program.
     pub facts: ProgramFacts<'v>,
     /// Whether to find examples for checks that fail only for some values.
-    pub possible: bool,
+    pub report_possible: bool,
     /// Whether to print the verdicts as text.
     pub dump: bool,
 }
@@ -130,16 +132,16 @@ pub(super) struct FileRequest<'v> {
 pub(super) struct FileShapes<'v> {
     tree: &'v Tree,
     outcomes: BTreeMap<UnitId, UnitShapes>,
-    procedures: BTreeMap<UnitId, Arc<ProcedureSummary>>,
-    public: PublicProcedures<Arc<ProcedureSummary>>,
+    summaries: BTreeMap<UnitId, Arc<ProcedureSummary>>,
+    public_summaries: PublicProcedures<Arc<ProcedureSummary>>,
 }
 
 /// Provides the summaries of the procedures that the units of a file call.
 struct FileCallees<'v> {
     file: &'v FileContext<'v>,
     effects: &'v ProgramEffects,
-    known: &'v RefCell<BTreeMap<UnitId, Arc<ProcedureSummary>>>,
-    holding: &'v RefCell<HoldingProvisos>,
+    summaries: &'v RefCell<BTreeMap<UnitId, Arc<ProcedureSummary>>>,
+    satisfied_provisos: &'v RefCell<SatisfiedProvisos>,
 }
 
 /// The context in which the units of a file are analysed.
@@ -147,15 +149,15 @@ pub(super) struct FileContext<'v> {
     pub(super) tree: &'v Tree,
     pub(super) resolved: &'v Resolved,
     pub(super) calls: &'v FileCalls<'v>,
-    others: &'v SummaryLookup<'v, ShapesOfFile>,
+    other_summaries: &'v SummaryLookup<'v, FileShapeSummary>,
 }
 
 impl FileCallees<'_> {
-    fn procedure(&self, location: &ProcedureLocation<'_>) -> Option<Arc<ProcedureSummary>> {
+    fn procedure_summary(&self, location: &ProcedureLocation<'_>) -> Option<Arc<ProcedureSummary>> {
         match *location {
-            ProcedureLocation::Here(unit) => self.known.borrow().get(&unit).cloned(),
+            ProcedureLocation::ThisFile(unit) => self.summaries.borrow().get(&unit).cloned(),
             ProcedureLocation::OtherFile { file, module, name } => {
-                self.file.others.of_procedure(file, module, name, self.file.tree)
+                self.file.other_summaries.procedure_summary(file, module, name, self.file.tree)
             }
         }
     }
@@ -167,25 +169,25 @@ impl Callees for FileCallees<'_> {
     }
 
     fn summaries(&self, site: &CallSite<'_>) -> Vec<Option<Arc<ProcedureSummary>>> {
-        let locations = self.file.calls.summarised(site);
+        let locations = self.file.calls.summarised_callees(site);
         if locations.is_empty() {
             vec![None]
         } else {
-            locations.iter().map(|location| self.procedure(location)).collect()
+            locations.iter().map(|location| self.procedure_summary(location)).collect()
         }
     }
 
     fn changes(&self, site: &CallSite<'_>) -> CallChanges<'_> {
-        self.effects.of_call(&self.file.calls.procedures, site)
+        self.effects.call_changes(&self.file.calls.procedures, site)
     }
 
     fn may_change_implicitly(&self, variable: &str) -> bool {
         self.effects.may_change_implicitly(variable)
     }
 
-    fn note_call(&self, site: &CallSite<'_>, proviso_results: &[bool]) {
-        if let Some(ProcedureLocation::Here(unit)) = site.known() {
-            self.holding.borrow_mut().add_call(unit, proviso_results);
+    fn record_provisos(&self, site: &CallSite<'_>, proviso_results: &[bool]) {
+        if let Some(ProcedureLocation::ThisFile(unit)) = site.known_callee() {
+            self.satisfied_provisos.borrow_mut().add_call(unit, proviso_results);
         }
     }
 }
@@ -194,19 +196,19 @@ impl<'v> FileShapes<'v> {
     /// Combines the results of the components of a file.
     pub(super) fn new(calls: &FileCalls<'v>, components: Vec<Arc<ComponentShapes>>) -> Self {
         let (mut outcomes, mut procedures) = (BTreeMap::new(), BTreeMap::new());
-        let mut provisos = HoldingProvisos::default();
+        let mut provisos = SatisfiedProvisos::default();
         for component in &components {
-            component.holding.0.iter().for_each(|(&callee, flags)| provisos.add_call(callee, flags));
+            component.satisfied_provisos.0.iter().for_each(|(&callee, flags)| provisos.add_call(callee, flags));
             for (unit, outcome, summary) in &component.units {
                 outcomes.insert(*unit, outcome.clone());
                 procedures.extend(summary.clone().map(|summary| (*unit, summary)));
             }
         }
         for (unit, outcome) in &mut outcomes {
-            outcome.settle(provisos.0.get(unit).map_or(&[], Vec::as_slice));
+            outcome.resolve_provisional(provisos.0.get(unit).map_or(&[], Vec::as_slice));
         }
         let public = PublicProcedures::new(&calls.procedures, |unit| procedures.get(&unit).cloned());
-        FileShapes { tree: calls.procedures.tree, outcomes, procedures, public }
+        FileShapes { tree: calls.procedures.tree, outcomes, summaries: procedures, public_summaries: public }
     }
 
     /// Returns the units that have an error or a warning.
@@ -216,16 +218,21 @@ impl<'v> FileShapes<'v> {
     }
 
     /// Reduces the analysed file to the results that are cached: its findings, counts and procedure summaries.
-    pub(super) fn kept(self) -> ShapesOfFile {
-        let mut file_shapes = ShapesOfFile { procedures: self.public, ..ShapesOfFile::default() };
+    pub(super) fn into_cached(self) -> FileShapeSummary {
+        let mut file_shapes = FileShapeSummary { procedures: self.public_summaries, ..FileShapeSummary::default() };
         for (unit, outcome) in self.outcomes {
-            let procedure = self.procedures.get(&unit);
+            let procedure = self.summaries.get(&unit);
             let takes_something = procedure.is_some_and(|procedure| !procedure.assumptions.is_empty());
             if takes_something || !outcome.undecided.is_empty() {
-                file_shapes.listed.push(ListedProcedure::new(self.tree, unit, procedure.cloned(), outcome.undecided));
+                file_shapes.listed_procedures.push(ListedProcedure::new(
+                    self.tree,
+                    unit,
+                    procedure.cloned(),
+                    outcome.undecided,
+                ));
             }
             file_shapes.counts.add(&outcome.counts);
-            file_shapes.findings.push((outcome.findings, outcome.leaving));
+            file_shapes.findings.push((outcome.findings, outcome.out_of_bounds));
         }
         file_shapes
     }
@@ -235,11 +242,11 @@ impl<'v> FileShapes<'v> {
 pub(super) fn dump(
     view: &FileView<'_>,
     program: &ProgramModel,
-    summaries: &SummaryLookup<'_, ShapesOfFile>,
+    summaries: &SummaryLookup<'_, FileShapeSummary>,
     solver: DecisionProcedure,
     facts: ProgramFacts<'_>,
 ) -> String {
-    let request = FileRequest { solver, answers: Arc::default(), facts, possible: false, dump: true };
+    let request = FileRequest { solver, answers: Arc::default(), facts, report_possible: false, dump: true };
     let schedule = Schedule::new(view, program, summaries);
     let shapes = FileShapes::new(schedule.calls(), schedule.run(schedule.new_components(), &request, None));
     let texts =
@@ -250,36 +257,36 @@ pub(super) fn dump(
 /// The inputs for analysing the program units of one file.
 pub(super) struct UnitAnalysis<'v> {
     pub(super) context: FileContext<'v>,
-    pub(super) declared: DeclaredArrays<'v>,
-    initial: InitialValues<'v>,
+    pub(super) declared_arrays: DeclaredArrays<'v>,
+    initial_values: InitialValues<'v>,
     changed_by_internal: BTreeSet<SymbolId>,
-    pub(super) asked: &'v FileRequest<'v>,
+    pub(super) request: &'v FileRequest<'v>,
     pub(super) path: &'v Path,
     /// The summaries of the current component and its callees.
-    pub(super) known: RefCell<BTreeMap<UnitId, Arc<ProcedureSummary>>>,
-    holding: RefCell<HoldingProvisos>,
+    pub(super) summaries: RefCell<BTreeMap<UnitId, Arc<ProcedureSummary>>>,
+    satisfied_provisos: RefCell<SatisfiedProvisos>,
 }
 
 /// A visitor that checks the proof obligations of each statement, and collects the verdicts.
 #[derive(Default)]
-struct Judging {
-    possible: bool,
+struct CheckingVisitor {
+    report_possible: bool,
     checked: Vec<CheckedStatement>,
     /// For each checked statement, the reason why its finding is only a note, if there is such a reason.
     mitigations: Vec<Option<Mitigation>>,
     footprints: BTreeMap<SymbolId, Footprint>,
 }
 
-impl PointVisitor for Judging {
+impl PointVisitor for CheckingVisitor {
     fn statement(&mut self, point: &mut Point<'_, '_>) {
-        let source = point.unit.source;
+        let source = point.unit.obligation_source;
         let mut obligations = source.obligations(point);
         let accesses = std::mem::take(&mut obligations.accesses);
-        if let Some(mut checked) = check_statement(point, obligations, self.possible) {
+        if let Some(mut checked) = check_statement(point, obligations, self.report_possible) {
             checked.proviso = if let Verdict::OnlyIf(equality) = &checked.verdict {
                 Some(equality.condition())
             } else {
-                within_actual(point.unit, &checked, &accesses)
+                within_actual_condition(point.unit, &checked, &accesses)
             };
             self.mitigations.push(mitigation(point.unit, &checked));
             self.checked.push(checked);
@@ -288,9 +295,9 @@ impl PointVisitor for Judging {
             let dimensions = point.unit.entry_dimensions(&ArrayKey { symbol: access.dummy, components: Vec::new() });
             let size = dimensions.and_then(|dimensions| element_count(&dimensions));
             let footprint = self.footprints.entry(access.dummy).or_default();
-            access.ends.into_iter().for_each(|end| footprint.add(end, size.as_ref()));
+            access.last_accesses.into_iter().for_each(|end| footprint.add(end, size.as_ref()));
         }
-        note_provisos(point);
+        record_provisos(point);
     }
 }
 
@@ -298,50 +305,54 @@ impl<'v> UnitAnalysis<'v> {
     pub(super) fn new(
         view: &'v FileView<'_>,
         calls: &'v FileCalls<'v>,
-        summaries: &'v SummaryLookup<'v, ShapesOfFile>,
+        summaries: &'v SummaryLookup<'v, FileShapeSummary>,
         request: &'v FileRequest<'v>,
     ) -> Self {
         let (tree, resolved, procedures) = (view.tree(), view.names(), &calls.procedures);
         UnitAnalysis {
-            context: FileContext { tree, resolved, calls, others: summaries },
-            declared: DeclaredArrays::new(tree, resolved),
-            initial: InitialValues::new(tree, resolved),
+            context: FileContext { tree, resolved, calls, other_summaries: summaries },
+            declared_arrays: DeclaredArrays::new(tree, resolved),
+            initial_values: InitialValues::new(tree, resolved),
             changed_by_internal: procedures.changed_by_internal(&procedures.internal_effects()),
-            asked: request,
+            request,
             path: view.path(),
-            known: RefCell::default(),
-            holding: RefCell::default(),
+            summaries: RefCell::default(),
+            satisfied_provisos: RefCell::default(),
         }
     }
 
     /// Analyses a component, given the results of the components that it calls.
-    pub(super) fn component(&self, component: &ScheduledComponent, callees: &[&ComponentShapes]) -> ComponentShapes {
+    pub(super) fn analyse_component(
+        &self,
+        component: &ScheduledComponent,
+        callees: &[&ComponentShapes],
+    ) -> ComponentShapes {
         let summaries = callees.iter().flat_map(|callee| &callee.units);
-        self.known.replace(summaries.filter_map(|(unit, _, summary)| Some((*unit, summary.clone()?))).collect());
+        self.summaries.replace(summaries.filter_map(|(unit, _, summary)| Some((*unit, summary.clone()?))).collect());
         if component.is_recursive {
             self.seed_cycle(&component.units);
         }
         let outcomes: Vec<_> =
-            component.units.iter().map(|&unit| (unit, self.unit(unit, component.is_outermost))).collect();
-        let mut known_summaries = self.known.take();
+            component.units.iter().map(|&unit| (unit, self.analyse_unit(unit, component.is_outermost))).collect();
+        let mut known_summaries = self.summaries.take();
         let units =
             outcomes.into_iter().map(|(unit, outcome)| (unit, outcome, known_summaries.remove(&unit))).collect();
-        ComponentShapes { units, holding: self.holding.take() }
+        ComponentShapes { units, satisfied_provisos: self.satisfied_provisos.take() }
     }
 
-    fn unit(&self, unit: UnitId, is_outermost: bool) -> UnitShapes {
+    fn analyse_unit(&self, unit: UnitId, is_outermost: bool) -> UnitShapes {
         self.with_unit(unit, |analysed| self.outcome(analysed, unit, is_outermost))
-            .unwrap_or_else(|reason| self.given_up(unit, reason))
+            .unwrap_or_else(|reason| self.unanalysed_result(unit, reason))
     }
 
     /// Returns the result for a unit that cannot be analysed, which counts as one undecided obligation.
-    fn given_up(&self, unit: UnitId, reason: NotAnalysed) -> UnitShapes {
+    fn unanalysed_result(&self, unit: UnitId, reason: NotAnalysed) -> UnitShapes {
         let tree = self.context.tree;
         let Some(&first) = self.context.calls.procedures.statements(unit).first() else { return UnitShapes::default() };
         let undecided = UndecidedStatement {
             line: tree.source.texts.locate(tree.statements[first].span).1.line,
             obligations: vec![(&rules::OUT_OF_BOUNDS, "all the checks of this unit".to_owned())],
-            why: reason.to_string(),
+            reason: reason.to_string(),
         };
         let counts = VerdictCounts { obligations: 1, undecided: 1, ..VerdictCounts::default() };
         UnitShapes { counts, undecided: vec![undecided], ..UnitShapes::default() }
@@ -365,7 +376,7 @@ impl<'v> UnitAnalysis<'v> {
             .map(|subprogram| {
                 let symbol = |dummy: &DummyArgument| match dummy {
                     DummyArgument::Name(name) => {
-                        resolved.symbol_at(last, name.name).map(|symbol| canonical(resolved, symbol))
+                        resolved.symbol_at(last, name.name).map(|symbol| canonical_symbol(resolved, symbol))
                     }
                     DummyArgument::Star => None,
                 };
@@ -374,69 +385,72 @@ impl<'v> UnitAnalysis<'v> {
             .unwrap_or_default();
         let callees = FileCallees {
             file: &self.context,
-            effects: self.asked.facts.effects,
-            known: &self.known,
-            holding: &self.holding,
+            effects: self.request.facts.effects,
+            summaries: &self.summaries,
+            satisfied_provisos: &self.satisfied_provisos,
         };
         let parts = UnitParts {
             tree,
             resolved,
             flow: &flow,
-            declared: &self.declared,
-            initial: &self.initial,
+            declared_arrays: &self.declared_arrays,
+            initial_values: &self.initial_values,
             callees: &callees,
             dummies,
             changed_by_internal: &self.changed_by_internal,
         };
-        let solver = ConditionSolver::new(self.asked.solver, self.asked.answers.clone());
+        let solver = ConditionSolver::new(self.request.solver, self.request.answers.clone());
         let code = UnitCode::new(parts);
-        Ok(act(&mut SymbolicUnit::new(&code, regions, &ShapeSource, self.asked.facts, solver)))
+        Ok(act(&mut SymbolicUnit::new(&code, regions, &ShapeObligationSource, self.request.facts, solver)))
     }
 
     fn outcome(&self, analysed: &mut SymbolicUnit<'_>, unit: UnitId, is_outermost: bool) -> UnitShapes {
-        let mut visitor = Judging { possible: self.asked.possible && is_outermost, ..Judging::default() };
+        let mut visitor = CheckingVisitor {
+            report_possible: self.request.report_possible && is_outermost,
+            ..CheckingVisitor::default()
+        };
         analysed.walk(&mut visitor);
-        let Judging { checked, mitigations, footprints, .. } = visitor;
+        let CheckingVisitor { checked, mitigations, footprints, .. } = visitor;
         let mut outcome = UnitShapes::default();
         let mut overruns = ReportedOverruns::default();
         for (statement, mitigation) in checked.iter().zip(mitigations) {
-            outcome.counts.note(statement);
+            outcome.counts.add_statement(statement);
             let mut finding = text::finding(analysed, statement, &checked, is_outermost);
             if let (Some(finding), Some(mitigation)) = (&mut finding, mitigation) {
-                finding.lower(mitigation);
+                finding.lower_severity(mitigation);
             }
             if let Some(finding) = &mut finding {
                 if finding.severity > Severity::Note
                     && let Some(consequence) = overruns.consequence(statement)
                 {
-                    finding.lower(consequence);
+                    finding.lower_severity(consequence);
                 }
-                provenance::explain(analysed, statement, finding);
+                provenance::add_fact_remarks(analysed, statement, finding);
             }
-            outcome.undecided.extend(text::undecided(analysed, statement));
-            if let Some(array) = statement.leaves_bounds_of().filter(|_| finding.is_some()) {
-                outcome.leaving.push(OutOfBoundsFinding {
-                    finding: outcome.findings.len(),
+            outcome.undecided.extend(text::undecided_statement(analysed, statement));
+            if let Some(array) = statement.out_of_bounds_array().filter(|_| finding.is_some()) {
+                outcome.out_of_bounds.push(OutOfBoundsFinding {
+                    finding_index: outcome.findings.len(),
                     statement: statement.statement,
                     array: array.to_owned(),
                 });
             }
             let has_error = finding.as_ref().is_some_and(|finding| finding.severity == Severity::Error);
             if let Verdict::OnlyIf(_) = statement.verdict {
-                outcome.provisional.extend(finding.map(Box::new).map(Provisional::Equality));
+                outcome.provisional.extend(finding.map(Box::new).map(ProvisionalFinding::Equality));
             } else {
-                let overrun = statement.proviso.as_ref().map(|_| Provisional::Overrun(outcome.findings.len()));
+                let overrun = statement.proviso.as_ref().map(|_| ProvisionalFinding::Overrun(outcome.findings.len()));
                 outcome.provisional.extend(overrun);
                 outcome.findings.extend(finding);
             }
-            outcome.findings.extend(text::anomalies(analysed, statement, has_error));
+            outcome.findings.extend(text::anomaly_findings(analysed, statement, has_error));
         }
-        outcome.findings.extend(provenance::contradictions(analysed));
-        if self.asked.dump {
+        outcome.findings.extend(provenance::contradicted_facts(analysed));
+        if self.request.dump {
             outcome.dump = crate::forward::dump(analysed, &checked, &text::obligation_text);
         }
         if let Some(procedure) = self.summary(analysed, unit, &checked, footprints) {
-            self.known.borrow_mut().insert(unit, Arc::new(procedure));
+            self.summaries.borrow_mut().insert(unit, Arc::new(procedure));
         }
         outcome
     }

@@ -11,9 +11,11 @@ impl ObligationCollector {
     /// Checks whether an operand of `.and.` or `.or.` stays within array bounds only under short-circuit evaluation.
     /// The operand's obligations start at index `first`. `guards` holds, for each earlier operand, the condition under
     /// which that operand does not decide the result.
-    pub(super) fn short_circuits(&mut self, point: &Point<'_, '_>, first: usize, guards: &[Condition]) {
+    pub(super) fn check_short_circuit(&mut self, point: &Point<'_, '_>, first: usize, guards: &[Condition]) {
         let outer = self.guard();
-        for obligation in self.found.obligations[first..].iter().filter(|obligation| obligation.regions.is_empty()) {
+        for obligation in
+            self.obligations.obligations[first..].iter().filter(|obligation| obligation.regions.is_empty())
+        {
             let Subject::Subscript(subscript) = &obligation.subject else { continue };
             let is_operand_specific = |part: &&Condition| !guards.iter().any(|guard| guard.conjuncts().contains(part));
             // An empty section or substring has no bounds to respect.
@@ -26,16 +28,17 @@ impl ObligationCollector {
                     .chain([&subscript.is_not_empty])
                     .cloned(),
             );
-            for guard in
-                guards.iter().filter(|guard| guard.any_place(&mut |variable| obligation.condition.mentions(variable)))
+            for guard in guards
+                .iter()
+                .filter(|guard| guard.any_variable(&mut |variable| obligation.condition.mentions(variable)))
             {
-                let variables = &point.unit.store.places;
+                let variables = &point.unit.store.variables;
                 let upper = subscript.upper.as_ref().map_or("*".to_owned(), |upper| variables.text(upper));
-                self.found.anomalies.push(Anomaly {
+                self.obligations.anomalies.push(Anomaly {
                     rule: &rules::RELIES_ON_SHORT_CIRCUIT,
                     span: obligation.span,
                     guard: Condition::all([outer.clone(), operand_guard.clone(), guard.not()]),
-                    meant: obligation.condition.clone(),
+                    harmless_if: obligation.condition.clone(),
                     subjects: vec![subscript.array.clone()],
                     mitigation: (obligation.rule == &rules::SUBSTRING_OUT_OF_BOUNDS).then_some(Mitigation::StringScan),
                     message: format!(

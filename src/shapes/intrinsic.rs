@@ -46,7 +46,7 @@ impl ObligationCollector {
                 }
                 index_vector(arguments.first_shape()?)
             }
-            ResultShape::Shifted => self.shifted(point, &arguments, span),
+            ResultShape::Shifted => self.shift(point, &arguments, span),
             ResultShape::Transposed => {
                 // A routine that combines a matrix with its transpose is meant for square matrices.
                 if self.is_in_operation {
@@ -56,17 +56,17 @@ impl ObligationCollector {
                 Some(vec![columns.clone(), rows.clone()])
             }
             ResultShape::Spread => self.spread(point, &arguments, span),
-            ResultShape::Reshaped => self.reshaped(point, &arguments, span),
+            ResultShape::Reshaped => self.reshape(point, &arguments, span),
             ResultShape::MatrixProduct => self.matrix_product(point, &arguments, span),
             ResultShape::VectorProduct => {
                 if let (Some([left]), Some([right])) = (arguments.shape_at(0), arguments.shape_at(1)) {
                     let (left, right) = (left.clone(), right.clone());
-                    self.equal_extents(point, &arguments, span, (0, 1, left), (1, 1, right));
+                    self.require_equal_extents(point, &arguments, span, (0, 1, left), (1, 1, right));
                 }
                 Some(Vec::new())
             }
-            ResultShape::Packed => self.packed(point, &arguments, span),
-            ResultShape::Unpacked => self.unpacked(point, &arguments, span),
+            ResultShape::Packed => self.pack(point, &arguments, span),
+            ResultShape::Unpacked => self.unpack(point, &arguments, span),
             ResultShape::Transferred | ResultShape::Unknown => None,
         }
     }
@@ -76,7 +76,7 @@ impl ObligationCollector {
         self.elementwise(point, arguments.shapes.iter().cloned().zip(spans))
     }
 
-    fn equal_extents(
+    fn require_equal_extents(
         &mut self,
         point: &Point<'_, '_>,
         arguments: &IntrinsicArguments<'_>,
@@ -86,20 +86,20 @@ impl ObligationCollector {
     ) {
         let amount = |position: usize, dimension: usize, extent: Term| {
             let text = arguments.text_at(point, position);
-            Amount::new(format!("dimension {dimension} of '{text}' has extent"), extent).with_owner(text)
+            Amount::new(format!("dimension {dimension} of '{text}' has extent"), extent).with_quoted_code(text)
         };
         let condition = Condition::equal(&left_extent, &right_extent);
-        self.found.operands.extend([left_extent.clone(), right_extent.clone()]);
+        self.obligations.operand_extents.extend([left_extent.clone(), right_extent.clone()]);
         let subject = Subject::Sizes {
-            there: amount(left, left_dimension, left_extent),
-            needed: amount(right, right_dimension, right_extent),
+            available: amount(left, left_dimension, left_extent),
+            required: amount(right, right_dimension, right_extent),
         };
         self.require(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, condition, subject);
     }
 
     /// Returns the value of the DIM argument if it is constant, and adds the obligation that the array has that
     /// dimension.
-    fn dimension(&mut self, point: &mut Point<'_, '_>, dim: &Expression, rank: usize, span: Span) -> Option<usize> {
+    fn dim_argument(&mut self, point: &mut Point<'_, '_>, dim: &Expression, rank: usize, span: Span) -> Option<usize> {
         if !point.is_integer(dim) {
             return None;
         }
@@ -108,8 +108,8 @@ impl ObligationCollector {
             .zip(Condition::at_most(&value, &upper_bound))
             .map(|(from, to)| Condition::all([from, to]));
         let subject = Subject::Sizes {
-            there: Amount::new("the rank is", upper_bound),
-            needed: Amount::new("DIM is", value.clone()),
+            available: Amount::new("the rank is", upper_bound),
+            required: Amount::new("DIM is", value.clone()),
         };
         self.require(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, in_range, subject);
         usize::try_from(value.as_constant()?).ok()?.checked_sub(1).filter(|&index| index < rank)
@@ -124,7 +124,7 @@ impl ObligationCollector {
         {
             let texts = (arguments.text_at(point, 0), point.text(mask.span));
             let rule = &rules::INTRINSIC_ARGUMENTS_DIFFER;
-            self.conforming(rule, span, (Some(array.clone()), texts.0), (Some(mask_shape), texts.1));
+            self.require_conformance(rule, span, (Some(array.clone()), texts.0), (Some(mask_shape), texts.1));
         }
         let Some(dim) = dim else {
             // An argument in the position of DIM that is not an array may be DIM.
@@ -140,16 +140,16 @@ impl ObligationCollector {
             return index_vector(&array?);
         };
         let mut array = array?;
-        let dimension_index = self.dimension(point, dim, array.len(), span)?;
+        let dimension_index = self.dim_argument(point, dim, array.len(), span)?;
         array.remove(dimension_index);
         Some(array)
     }
 
     /// Collects the obligations of CSHIFT or EOSHIFT, and returns the extents of the result.
-    fn shifted(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
+    fn shift(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
         let array = arguments.first_shape()?.to_vec();
         let dimension_index = match arguments.expression("dim") {
-            Some(dim) => self.dimension(point, dim, array.len(), span),
+            Some(dim) => self.dim_argument(point, dim, array.len(), span),
             None => (!array.is_empty()).then_some(0),
         };
         for keyword in ["shift", "boundary"] {
@@ -158,7 +158,13 @@ impl ObligationCollector {
             {
                 let rest = (1..).zip(array.iter().cloned()).filter(|(dimension, _)| *dimension != dimension_index + 1);
                 for (left, right) in rest.zip((1..).zip(shape)) {
-                    self.equal_extents(point, arguments, span, (0, left.0, left.1), (position, right.0, right.1));
+                    self.require_equal_extents(
+                        point,
+                        arguments,
+                        span,
+                        (0, left.0, left.1),
+                        (position, right.0, right.1),
+                    );
                 }
             }
         }
@@ -168,13 +174,13 @@ impl ObligationCollector {
     fn spread(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
         let mut array = arguments.first_shape()?.to_vec();
         let dim = arguments.expression("dim")?;
-        let dimension_index = self.dimension(point, dim, array.len() + 1, span)?;
+        let dimension_index = self.dim_argument(point, dim, array.len() + 1, span)?;
         let copies = point.integer(arguments.expression("ncopies")?);
         array.insert(dimension_index, maximum(vec![constant(0), copies])?);
         Some(array)
     }
 
-    fn reshaped(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
+    fn reshape(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
         let shape_argument = arguments.expression("shape")?;
         let extents = match &shape_argument.kind {
             ExpressionKind::ArrayConstructor { values, .. } => {
@@ -216,8 +222,8 @@ impl ObligationCollector {
         for extent in &extents {
             let Some(non_negative_condition) = Condition::at_most(&constant(0), extent) else { continue };
             let message =
-                format!("The result of RESHAPE has a negative extent ({})", point.unit.store.places.text(extent));
-            self.anomaly(&rules::EXTENT_NEGATIVE, span, non_negative_condition, message, Vec::new());
+                format!("The result of RESHAPE has a negative extent ({})", point.unit.store.variables.text(extent));
+            self.record_anomaly(&rules::EXTENT_NEGATIVE, span, non_negative_condition, message, Vec::new());
         }
         if arguments.expression("pad").is_none()
             && let Some(source) = arguments.first_shape()
@@ -228,11 +234,11 @@ impl ObligationCollector {
                 let text = arguments.text_at(point, 0);
                 let condition = Condition::at_most(&required, &available);
                 let subject = Subject::Sizes {
-                    there: Amount::of_elements(format!("'{text}' has"), available).with_owner(text),
-                    needed: Amount::new("SHAPE needs", required),
+                    available: Amount::in_elements(format!("'{text}' has"), available).with_quoted_code(text),
+                    required: Amount::new("SHAPE needs", required),
                 };
                 let not_negative = extents.iter().filter_map(|extent| Condition::at_most(&constant(0), extent));
-                self.under(Condition::all(not_negative), |collector| {
+                self.under_condition(Condition::all(not_negative), |collector| {
                     collector.require(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, condition, subject);
                 });
             }
@@ -245,7 +251,7 @@ impl ObligationCollector {
         let left = arguments.shape_at(0)?.to_vec();
         let right = arguments.shape_at(1)?.to_vec();
         let (inner_left, inner_right) = (left.last()?.clone(), right.first()?.clone());
-        self.equal_extents(point, arguments, span, (0, left.len(), inner_left), (1, 1, inner_right));
+        self.require_equal_extents(point, arguments, span, (0, left.len(), inner_left), (1, 1, inner_right));
         let outer = left[..left.len() - 1].iter().chain(&right[1..]);
         Some(outer.cloned().collect())
     }
@@ -262,19 +268,19 @@ impl ObligationCollector {
             let is_explicit = variable.shape.as_ref().is_some_and(|shape| shape.is_explicit);
             if variable.is_dummy && !is_explicit {
                 let name = point.unit.code.tree.names.text(variable.name);
-                let arrays = self.found.arrays.iter_mut().filter(|array| array.name == name);
+                let arrays = self.obligations.arrays.iter_mut().filter(|array| array.name == name);
                 arrays.for_each(|array| array.is_contract = true);
             }
         }
     }
 
-    fn packed(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
+    fn pack(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
         let mask = arguments.shape_named("mask");
         if let Some(mask) = mask.filter(|mask| !mask.is_empty()) {
             let text =
                 |name: &str| arguments.expression(name).map(|argument| point.text(argument.span)).unwrap_or_default();
             let pair = ((arguments.shape_at(0).map(<[Term]>::to_vec), text("array")), (Some(mask), text("mask")));
-            self.conforming(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, pair.0, pair.1);
+            self.require_conformance(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, pair.0, pair.1);
         }
         if arguments.expression("vector").is_some() {
             return arguments.shape_named("vector");
@@ -288,13 +294,13 @@ impl ObligationCollector {
         Some(vec![count])
     }
 
-    fn unpacked(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
+    fn unpack(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
         let mask = arguments.shape_named("mask")?;
         if let Some(field) = arguments.shape_named("field").filter(|field| !field.is_empty()) {
             let text =
                 |name: &str| arguments.expression(name).map(|argument| point.text(argument.span)).unwrap_or_default();
             let pair = ((Some(mask.clone()), text("mask")), (Some(field), text("field")));
-            self.conforming(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, pair.0, pair.1);
+            self.require_conformance(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, pair.0, pair.1);
         }
         Some(mask)
     }
@@ -307,17 +313,17 @@ impl<'a> IntrinsicArguments<'a> {
 
     /// Returns the shape of the actual argument that corresponds to the intrinsic's dummy argument at position `dummy`.
     fn shape_at(&self, dummy: usize) -> Option<&[Term]> {
-        self.shapes[self.position(dummy)?].as_deref()
+        self.shapes[self.argument_position(dummy)?].as_deref()
     }
 
-    fn position(&self, dummy: usize) -> Option<usize> {
-        self.function.actual(dummy, self.list, self.names)
+    fn argument_position(&self, dummy: usize) -> Option<usize> {
+        self.function.actual_index(dummy, self.list, self.names)
     }
 
     /// Returns the source text of the actual argument that corresponds to the intrinsic's dummy argument at position
     /// `dummy`.
     fn text_at(&self, point: &Point<'_, '_>, dummy: usize) -> String {
-        self.position(dummy).map(|index| point.text(self.list.items[index].span)).unwrap_or_default()
+        self.argument_position(dummy).map(|index| point.text(self.list.items[index].span)).unwrap_or_default()
     }
 
     fn expression(&self, keyword: &str) -> Option<&'a Expression> {

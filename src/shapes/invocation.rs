@@ -19,7 +19,7 @@ impl ObligationCollector {
         let mut shapes = Vec::new();
         for item in procedure.parts.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items) {
             let shape = self.argument(point, item);
-            self.found.operands.extend(shape.iter().flatten().cloned());
+            self.obligations.operand_extents.extend(shape.iter().flatten().cloned());
             shapes.extend(item.expression().map(|actual| (shape, actual)));
         }
         let symbol = point.symbol(procedure).filter(|_| procedure.parts.len() == 1);
@@ -27,13 +27,13 @@ impl ObligationCollector {
         if interface.is_some_and(|interface| interface.is_elemental) {
             self.elemental_arguments(point, shapes);
         }
-        self.procedure(point, procedure);
+        self.procedure_reference(point, procedure);
     }
 
     /// Adds the obligations of a call: the callee's preconditions hold, and each explicit-shape dummy argument receives
     /// enough elements (Fortran 2023, 15.5.2.12).
-    pub(super) fn procedure(&mut self, point: &mut Point<'_, '_>, procedure: &Reference) {
-        if let Some(call) = point.unit.code.calls(point.statement).made_by(procedure) {
+    pub(super) fn procedure_reference(&mut self, point: &mut Point<'_, '_>, procedure: &Reference) {
+        if let Some(call) = point.unit.code.calls(point.statement).call_for(procedure) {
             self.invocation(point, call);
         }
     }
@@ -41,7 +41,7 @@ impl ObligationCollector {
     /// Adds the obligations of the call that a defined operation or defined assignment implies. `last_operand`
     /// identifies the operation.
     pub(super) fn defined_operation(&mut self, point: &mut Point<'_, '_>, last_operand: &Expression) {
-        if let Some(call) = point.unit.code.calls(point.statement).ending_with(last_operand) {
+        if let Some(call) = point.unit.code.calls(point.statement).operation_ending_with(last_operand) {
             self.invocation(point, call);
         }
     }
@@ -50,21 +50,21 @@ impl ObligationCollector {
         for Obligation { rule, span, guard, condition, subject, .. } in
             callee_obligations(point, call, &rules::CALL_BREAKS_ASSUMPTION)
         {
-            self.under(guard, |collector| collector.require(rule, span, Some(condition), subject));
+            self.under_condition(guard, |collector| collector.require(rule, span, Some(condition), subject));
         }
         self.record_passed_on(point, call);
-        self.library_counts(point, call);
-        self.string_lengths(point, call);
+        self.check_library_buffers(point, call);
+        self.check_string_lengths(point, call);
         for argument in explicit_arguments(point, call) {
-            self.dummy_bounds(point, &argument);
-            let ExplicitArgument { dummy, actual, is_changed, extents, accessed, .. } = argument;
-            if let Some(message) = permuted(point, &self.guard(), &dummy, actual, &extents)
+            self.check_dummy_bounds(point, &argument);
+            let ExplicitArgument { dummy, actual, is_changed, extents, accessed_positions: accessed, .. } = argument;
+            if let Some(message) = permuted_extents_message(point, &self.guard(), &dummy, actual, &extents)
                 && !(is_changed && is_work_space(point, actual))
             {
                 let subjects = vec![point.text(actual.span), dummy.to_string()];
-                self.anomaly(&rules::PERMUTED_EXTENTS, actual.span, Condition::False, message, subjects);
+                self.record_anomaly(&rules::PERMUTED_EXTENTS, actual.span, Condition::False, message, subjects);
             }
-            let Some((available, has_elements)) = available(point, actual) else { continue };
+            let Some((available, has_elements)) = element_count_with_conditions(point, actual) else { continue };
             let Some(required) = extents.iter().try_fold(constant(1), |count, extent| product(&count, extent)) else {
                 continue;
             };
@@ -75,11 +75,17 @@ impl ObligationCollector {
             let tolerance = unused_surplus(&extents, &required, &accessed, &available);
             let text = point.text(actual.span);
             let subject = Subject::Sizes {
-                there: Amount::of_elements(format!("'{text}' has"), available).with_owner(text),
-                needed: Amount::new(format!("the dummy argument '{dummy}' needs"), required).with_owner(dummy),
+                available: Amount::in_elements(format!("'{text}' has"), available).with_quoted_code(text),
+                required: Amount::new(format!("the dummy argument '{dummy}' needs"), required).with_quoted_code(dummy),
             };
-            self.under(guard, |collector| {
-                collector.require_tolerantly(&rules::ARGUMENT_TOO_SMALL, actual.span, condition, subject, tolerance);
+            self.under_condition(guard, |collector| {
+                collector.require_with_tolerance(
+                    &rules::ARGUMENT_TOO_SMALL,
+                    actual.span,
+                    condition,
+                    subject,
+                    tolerance,
+                );
             });
         }
     }
@@ -87,7 +93,7 @@ impl ObligationCollector {
 
 /// Reports a whole-array argument whose extents are a permutation of the dummy argument's extents, as with `a(nx,ny)`
 /// passed to `b(ny,nx)`. Extents that are known to be equal are not reported.
-fn permuted(
+fn permuted_extents_message(
     point: &mut Point<'_, '_>,
     guard: &Condition,
     dummy: &str,
@@ -98,7 +104,7 @@ fn permuted(
     let is_whole_array = reference.parts.last().is_some_and(|part| part.lists.is_empty());
     let PartClass::Array { rank: 2.. } = *point.classes(reference).last()? else { return None };
     let dimensions = point.dimensions(reference).filter(|_| is_whole_array)?;
-    let actual_extents = dimensions.iter().map(|dimension| dimension.distance()).collect::<Option<Vec<Term>>>()?;
+    let actual_extents = dimensions.iter().map(|dimension| dimension.signed_extent()).collect::<Option<Vec<Term>>>()?;
     let sorted = |extents: &[Term]| {
         let mut extents = extents.to_vec();
         extents.sort();
@@ -112,13 +118,13 @@ fn permuted(
         .zip(dummy_extents)
         .map(|(actual_extent, dummy_extent)| Condition::equal(actual_extent, dummy_extent))
         .collect::<Option<Vec<_>>>()?;
-    let conditions = [point.reached.clone(), guard.clone(), Condition::all(equalities).not()];
-    let query = point.unit.checker().with_known(conditions, true);
+    let conditions = [point.path_condition.clone(), guard.clone(), Condition::all(equalities).not()];
+    let query = point.unit.checker().with_background(conditions, true);
     if point.unit.solver.is_impossible(&query) {
         return None;
     }
     let list = |extents: &[Term]| {
-        let texts: Vec<String> = extents.iter().map(|extent| point.unit.store.places.text(extent)).collect();
+        let texts: Vec<String> = extents.iter().map(|extent| point.unit.store.variables.text(extent)).collect();
         texts.join(", ")
     };
     let text = point.text(actual.span);
@@ -144,8 +150,8 @@ fn unused_surplus(extents: &[Term], size: &Term, accessed: &[Term], available: &
 
 /// Returns the number of array elements that an actual argument passes. The number is valid only if the argument is not
 /// empty.
-pub(super) fn storage(point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
-    let (count, _) = available(point, actual)?;
+pub(super) fn passed_element_count(point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
+    let (count, _) = element_count_with_conditions(point, actual)?;
     match point.shape(actual).filter(|extents| !extents.is_empty()) {
         Some(extents) => extents.iter().try_fold(constant(1), |count, extent| product(&count, unclamped(extent))),
         None => Some(count),
@@ -153,10 +159,10 @@ pub(super) fn storage(point: &mut Point<'_, '_>, actual: &Expression) -> Option<
 }
 
 /// Returns the number of elements that an actual argument passes, and the conditions under which that number is valid.
-fn available(point: &mut Point<'_, '_>, actual: &Expression) -> Option<(Term, Vec<Condition>)> {
+fn element_count_with_conditions(point: &mut Point<'_, '_>, actual: &Expression) -> Option<(Term, Vec<Condition>)> {
     let ExpressionKind::Reference(reference) = &actual.kind else {
         let extents = point.shape(actual).filter(|extents| !extents.is_empty())?;
-        return count(extents);
+        return size_with_conditions(extents);
     };
     let type_ = point.unit.code.resolved.type_of(point.unit.code.tree, point.statement, reference);
     if type_.is_none_or(|type_| matches!(type_.base, BaseType::Character | BaseType::Unknown | BaseType::Unlimited)) {
@@ -166,17 +172,17 @@ fn available(point: &mut Point<'_, '_>, actual: &Expression) -> Option<(Term, Ve
     let class = *point.classes(reference).last()?;
     let PartClass::Array { rank: 1.. } = class else {
         let extents = point.shape(actual).filter(|extents| !extents.is_empty())?;
-        return count(extents);
+        return size_with_conditions(extents);
     };
     let Some(list) = last.lists.first() else {
         let dimensions = point.dimensions(reference)?;
-        let distances = dimensions.iter().map(|dimension| dimension.distance()).collect::<Option<Vec<_>>>()?;
-        return count(distances);
+        let distances = dimensions.iter().map(|dimension| dimension.signed_extent()).collect::<Option<Vec<_>>>()?;
+        return size_with_conditions(distances);
     };
     let subscripts: Option<Vec<&Expression>> = list.items.iter().map(|item| item.expression()).collect();
     let extents = point.shape(actual)?;
     if !extents.is_empty() {
-        return count(extents);
+        return size_with_conditions(extents);
     }
     // An array element also passes all elements after it in array element order.
     let dimensions = point.dimensions(reference)?;
@@ -185,7 +191,7 @@ fn available(point: &mut Point<'_, '_>, actual: &Expression) -> Option<(Term, Ve
     let mut before = constant(0);
     let mut guards = Vec::new();
     for (subscript, dimension) in subscripts.into_iter().zip(dimensions.iter()) {
-        let distance = dimension.distance()?;
+        let distance = dimension.signed_extent()?;
         let offset = difference(&point.integer(subscript), &dimension.lower)?;
         before = sum(&before, &product(&offset, &stride)?)?;
         stride = product(&stride, &distance)?;
@@ -196,7 +202,7 @@ fn available(point: &mut Point<'_, '_>, actual: &Expression) -> Option<(Term, Ve
 
 /// Returns the number of elements of an array with these extents, and the conditions under which that number is valid:
 /// each extent is at least 1.
-fn count(extents: Vec<Term>) -> Option<(Term, Vec<Condition>)> {
+fn size_with_conditions(extents: Vec<Term>) -> Option<(Term, Vec<Condition>)> {
     let count = extents.iter().try_fold(constant(1), |count, extent| product(&count, extent))?;
     let guards = extents.iter().filter_map(|extent| Condition::at_most(&constant(1), extent)).collect();
     Some((count, guards))

@@ -19,7 +19,7 @@ pub type DescribeReads = fn(&FileView<'_>, &[(StatementId, &str)]) -> Vec<Vec<No
 
 /// The cached results for a file.
 #[derive(Debug, Default, Serialize, Deserialize)]
-pub struct ShapesOfFile {
+pub struct FileShapeSummary {
     /// The summaries of the file's public procedures.
     pub procedures: PublicProcedures<Arc<ProcedureSummary>>,
     /// The findings of each program unit, with a list of the findings among them that concern out-of-bounds subscripts.
@@ -27,19 +27,19 @@ pub struct ShapesOfFile {
     /// The number of proof obligations with each verdict, such as *holds* or *fails*.
     pub counts: VerdictCounts,
     /// The procedures that have preconditions or undecided checks, in source order.
-    pub listed: Vec<ListedProcedure>,
+    pub listed_procedures: Vec<ListedProcedure>,
 }
 
 /// A finding about an out-of-bounds subscript.
 #[derive(Debug, Serialize, Deserialize, Clone)]
 pub struct OutOfBoundsFinding {
     /// The index of the finding among the findings of its program unit.
-    pub finding: usize,
+    pub finding_index: usize,
     pub statement: StatementId,
     pub array: String,
 }
 
-impl StoredSummary for ShapesOfFile {
+impl StoredSummary for FileShapeSummary {
     type Procedure = Arc<ProcedureSummary>;
 
     fn procedures(&self) -> &PublicProcedures<Self::Procedure> {
@@ -47,18 +47,18 @@ impl StoredSummary for ShapesOfFile {
     }
 }
 
-impl ShapesOfFile {
+impl FileShapeSummary {
     fn all_findings(&self) -> impl Iterator<Item = &Finding> {
         self.findings.iter().flat_map(|(findings, _)| findings)
     }
 
     /// Downgrades each error and warning to a note, unless `general` has a finding on the same statement. `general` is
     /// the result for the same file with fewer known constants.
-    pub(super) fn downgrade_unconfirmed(&mut self, general: &ShapesOfFile, reason: &Mitigation) {
+    pub(super) fn downgrade_unconfirmed(&mut self, general: &FileShapeSummary, reason: &Mitigation) {
         let confirmed: FxHashSet<&Location> = general.all_findings().map(|finding| &finding.location).collect();
         for finding in self.findings.iter_mut().flat_map(|(findings, _)| findings) {
             if finding.severity > Severity::Note && !confirmed.contains(&finding.location) {
-                finding.lower(reason.clone());
+                finding.lower_severity(reason.clone());
             }
         }
     }
@@ -67,7 +67,7 @@ impl ShapesOfFile {
     pub fn findings(&self, view: &FileView<'_>, describe: Option<DescribeReads>) -> Vec<Finding> {
         let (mut findings, mut indices, mut reads) = (Vec::new(), Vec::new(), Vec::new());
         for (unit_findings, out_of_bounds) in &self.findings {
-            for OutOfBoundsFinding { finding, statement, array } in out_of_bounds {
+            for OutOfBoundsFinding { finding_index: finding, statement, array } in out_of_bounds {
                 indices.push(findings.len() + finding);
                 reads.push((*statement, array.as_str()));
             }

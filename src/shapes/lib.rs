@@ -42,8 +42,8 @@ mod summary;
 mod text;
 
 pub use analysis::{ShapeOptions, Shapes, ShapesOutcome};
-pub use kept::{DescribeReads, ShapesOfFile};
-pub use listed::{ListedProcedure, Shown};
+pub use kept::{DescribeReads, FileShapeSummary};
+pub use listed::{ListedProcedure, ListingOptions};
 
 /// The identifiers of the reasons that can lower a finding of the A rules.
 pub const REASONS: &[&str] = reasons::Mitigation::IDENTIFIERS;

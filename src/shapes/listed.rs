@@ -18,19 +18,19 @@ pub struct UndecidedStatement {
     /// The statement's obligations that do not always hold, each with its rule.
     pub obligations: Vec<(&'static Rule, String)>,
     /// The reason why the statement is undecided, worded as a clause.
-    pub why: String,
+    pub reason: String,
 }
 
 /// Which details of each procedure the user asked to have listed.
 #[derive(Clone, Copy, Default, Debug, Serialize, Deserialize)]
-pub struct Shown {
+pub struct ListingOptions {
     /// Whether to list the preconditions of each procedure.
     pub assumptions: bool,
     /// Whether to list the undecided checks of each procedure.
     pub undecided: bool,
 }
 
-impl Shown {
+impl ListingOptions {
     /// Returns whether any detail is shown.
     pub fn is_any(self) -> bool {
         self.assumptions || self.undecided
@@ -48,7 +48,7 @@ pub struct ListedProcedure {
     procedure: Option<Arc<ProcedureSummary>>,
     undecided: Vec<UndecidedStatement>,
     /// The details to show.
-    pub shown: Shown,
+    pub options: ListingOptions,
 }
 
 impl ListedProcedure {
@@ -61,7 +61,7 @@ impl ListedProcedure {
     ) -> Self {
         let program_unit = &tree.units[unit];
         let span = tree.statements[program_unit.opening.unwrap_or(program_unit.first)].span;
-        ListedProcedure { unit: tree.unit_path(unit), span, procedure, undecided, shown: Shown::default() }
+        ListedProcedure { unit: tree.unit_path(unit), span, procedure, undecided, options: ListingOptions::default() }
     }
 
     fn name(&self) -> &str {
@@ -69,9 +69,9 @@ impl ListedProcedure {
     }
 
     /// Returns the preconditions in order, each with its rule and text.
-    fn obligations(&self) -> impl Iterator<Item = (&Assumption, &'static Rule, &str)> {
+    fn preconditions(&self) -> impl Iterator<Item = (&Assumption, &'static Rule, &str)> {
         self.procedure.iter().flat_map(|procedure| &procedure.assumptions).flat_map(|assumption| {
-            let other_obligations = assumption.others.iter().map(|(rule, text)| (*rule, text.as_str()));
+            let other_obligations = assumption.other_obligations.iter().map(|(rule, text)| (*rule, text.as_str()));
             std::iter::once((assumption.rule, assumption.text.as_str()))
                 .chain(other_obligations)
                 .map(move |(rule, text)| (assumption, rule, text))
@@ -79,7 +79,7 @@ impl ListedProcedure {
     }
 
     /// Returns the undecided checks, each with its statement, rule and text.
-    fn open(&self) -> impl Iterator<Item = (&UndecidedStatement, &'static Rule, &str)> {
+    fn undecided_checks(&self) -> impl Iterator<Item = (&UndecidedStatement, &'static Rule, &str)> {
         self.undecided.iter().flat_map(|statement| {
             statement.obligations.iter().map(move |(rule, text)| (statement, *rule, text.as_str()))
         })
@@ -100,40 +100,40 @@ impl Entry for ListedProcedure {
     fn lines(&self, _: &SourceTexts, palette: &Palette) -> Vec<String> {
         let Palette { faint, good, .. } = palette;
         let line = |text: &str, source: String| format!("{faint}={faint:#} {good}{text}{good:#}  {source}");
-        let preconditions = self.obligations().filter(|_| self.shown.assumptions);
+        let preconditions = self.preconditions().filter(|_| self.options.assumptions);
         let mut lines: Vec<String> =
-            preconditions.map(|(assumption, rule, text)| line(text, source_of(assumption, rule))).collect();
-        let open = self.open().filter(|_| self.shown.undecided);
-        lines.extend(open.map(|(statement, rule, text)| line(text, source_of_undecided(statement, rule))));
+            preconditions.map(|(assumption, rule, text)| line(text, precondition_origin(assumption, rule))).collect();
+        let open = self.undecided_checks().filter(|_| self.options.undecided);
+        lines.extend(open.map(|(statement, rule, text)| line(text, undecided_origin(statement, rule))));
         lines.dedup();
         lines
     }
 
     fn sentences(&self) -> Vec<(Span, String)> {
         let sentence = |text: &str, source: String| (self.span, format!("{} requires {text}  {source}", self.name()));
-        let preconditions = self.obligations().filter(|_| self.shown.assumptions);
-        let open = self.open().filter(|_| self.shown.undecided);
+        let preconditions = self.preconditions().filter(|_| self.options.assumptions);
+        let open = self.undecided_checks().filter(|_| self.options.undecided);
         let precondition_sentences =
-            preconditions.map(|(assumption, rule, text)| sentence(text, source_of(assumption, rule)));
+            preconditions.map(|(assumption, rule, text)| sentence(text, precondition_origin(assumption, rule)));
         precondition_sentences
-            .chain(open.map(|(statement, rule, text)| sentence(text, source_of_undecided(statement, rule))))
+            .chain(open.map(|(statement, rule, text)| sentence(text, undecided_origin(statement, rule))))
             .collect()
     }
 
     fn json<'e>(&'e self, texts: &'e SourceTexts) -> impl Serialize + 'e {
         let (path, start, _) = texts.locate(self.span);
-        let requires = self.obligations().map(|(assumption, rule, text)| AssumptionRecord {
+        let requires = self.preconditions().map(|(assumption, rule, text)| AssumptionRecord {
             text,
             rule: rule.code,
             path: path_text(&assumption.file),
             line: assumption.line,
             exact: assumption.is_exact,
         });
-        let undecided = self.open().map(|(statement, rule, text)| UndecidedRecord {
+        let undecided = self.undecided_checks().map(|(statement, rule, text)| UndecidedRecord {
             text,
             rule: rule.code,
             line: statement.line,
-            why: &statement.why,
+            why: &statement.reason,
         });
         ShapesProcedureRecord {
             procedure: &self.unit,
@@ -146,13 +146,13 @@ impl Entry for ListedProcedure {
 }
 
 /// Formats `exact` or `approx.`, the rule code and the source line of a precondition.
-fn source_of(assumption: &Assumption, rule: &Rule) -> String {
+fn precondition_origin(assumption: &Assumption, rule: &Rule) -> String {
     format!("{}  {}  line {}", if assumption.is_exact { "exact" } else { "approx." }, rule.code, assumption.line)
 }
 
 /// Formats the rule, line and reason of an undecided check.
-fn source_of_undecided(statement: &UndecidedStatement, rule: &Rule) -> String {
-    format!("undecided  {}  line {}  ({})", rule.code, statement.line, statement.why)
+fn undecided_origin(statement: &UndecidedStatement, rule: &Rule) -> String {
+    format!("undecided  {}  line {}  ({})", rule.code, statement.line, statement.reason)
 }
 
 /// A procedure in the JSON output.

@@ -1,7 +1,8 @@
 //! Recognises the reasons for lowering a finding: the code violates its declarations, but probably does no harm.
 
 use camfort_math::symbolic::{
-    Atom, Condition, Relation, SymbolicVariable, Term, any_place, difference, place_term, places_of, product, sum,
+    Atom, Condition, Relation, SymbolicVariable, Term, any_variable, collect_variables, difference, product, sum,
+    variable_term,
 };
 use camfort_semantics::names::SymbolKind;
 use camfort_semantics::values::ArrayKey;
@@ -10,8 +11,8 @@ use super::reasons::Mitigation;
 use super::rules;
 use super::storage::element_count;
 use crate::forward::{
-    Aspect, BoundedSubscript, CheckedStatement, DummyAccess, EntryVariable, Equality, Obligation, PlaceOrigin, Subject,
-    SymbolicUnit, Tolerance, Verdict, truths,
+    Aspect, BoundedSubscript, CheckedStatement, DummyAccess, EntryVariable, Equality, Obligation, Subject,
+    SymbolicUnit, Tolerance, VariableOrigin, Verdict, boolean_variables,
 };
 
 /// The names of the arrays in a unit for which an out-of-bounds access has already been reported.
@@ -23,10 +24,10 @@ impl<'j> ReportedOverruns<'j> {
     /// particular sizes, and subscripts an array that was recorded earlier, returns a reason to downgrade its finding.
     pub(super) fn consequence(&mut self, checked: &'j CheckedStatement) -> Option<Mitigation> {
         if !matches!(checked.verdict, Verdict::Contradicts(_) | Verdict::OnlyIf(_)) {
-            self.0.extend(checked.leaves_bounds_of());
+            self.0.extend(checked.out_of_bounds_array());
             return None;
         }
-        let array = self.0.iter().find(|array| checked.open_subscripts_of(array) > 0)?;
+        let array = self.0.iter().find(|array| checked.unproved_subscript_count(array) > 0)?;
         Some(Mitigation::Consequence { array: (*array).to_owned() })
     }
 }
@@ -36,14 +37,14 @@ pub(super) fn mitigation(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement
     let blamed_obligations: Vec<&Obligation> = match &checked.verdict {
         Verdict::Fails(number, _) => vec![&checked.obligations[*number]],
         Verdict::Contradicts(_) | Verdict::OnlyIf(_) => {
-            checked.open.iter().map(|&index| &checked.obligations[index]).collect()
+            checked.unproved.iter().map(|&index| &checked.obligations[index]).collect()
         }
         Verdict::Holds | Verdict::Assumed | Verdict::Unreachable | Verdict::Undecided(_) => return None,
     };
     for obligation in blamed_obligations {
-        let guarded_path = Condition::all([checked.reached.clone(), obligation.guard.clone()]);
-        let reason = tolerated(unit, checked, obligation)
-            .or_else(|| switch(unit, &guarded_path))
+        let guarded_path = Condition::all([checked.path_condition.clone(), obligation.guard.clone()]);
+        let reason = tolerance_mitigation(unit, checked, obligation)
+            .or_else(|| switch_mitigation(unit, &guarded_path))
             .or_else(|| empty_array(unit, obligation, &guarded_path))
             .or_else(|| empty_argument(unit, obligation, &guarded_path))
             .or_else(|| configured_size(unit, checked, obligation, &guarded_path))
@@ -69,9 +70,13 @@ pub(super) fn mitigation(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement
     }
 }
 
-fn tolerated(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement, obligation: &Obligation) -> Option<Mitigation> {
+fn tolerance_mitigation(
+    unit: &mut SymbolicUnit<'_>,
+    checked: &CheckedStatement,
+    obligation: &Obligation,
+) -> Option<Mitigation> {
     match obligation.tolerance.as_ref()? {
-        Tolerance::Walk => Some(Mitigation::Walk),
+        Tolerance::MultiColumnWalk => Some(Mitigation::Walk),
         Tolerance::UnusedSurplus(_) => {
             (!unit.checker().exceeds_tolerance(checked, obligation)).then_some(Mitigation::UnusedSurplus)
         }
@@ -80,16 +85,16 @@ fn tolerated(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement, obligation
 
 /// Returns whether a conjunct of a path condition comes from a branch, and does not concern a loop range or loop
 /// counter.
-fn is_test(unit: &SymbolicUnit<'_>, part: &Condition) -> bool {
-    !part.any_place(&mut |variable| unit.store.places.info(variable).origin == PlaceOrigin::Counted)
+fn is_branch_condition(unit: &SymbolicUnit<'_>, part: &Condition) -> bool {
+    !part.any_variable(&mut |variable| unit.store.variables.info(variable).origin == VariableOrigin::Counter)
 }
 
-fn switch(unit: &SymbolicUnit<'_>, path_condition: &Condition) -> Option<Mitigation> {
+fn switch_mitigation(unit: &SymbolicUnit<'_>, path_condition: &Condition) -> Option<Mitigation> {
     let is_simple = |part: &&Condition| matches!(part, Condition::Logical(..) | Condition::Compare(..));
-    let is_constant = |part: &&Condition| !part.any_place(&mut |variable| !unit.is_named_constant(variable));
+    let is_constant = |part: &&Condition| !part.any_variable(&mut |variable| !unit.is_named_constant(variable));
     let mut variables = Vec::new();
-    path_condition.conjuncts().iter().filter(is_simple).find(is_constant)?.places(&mut variables);
-    Some(Mitigation::Switch { name: unit.store.places.info(*variables.first()?).text.to_string() })
+    path_condition.conjuncts().iter().filter(is_simple).find(is_constant)?.collect_variables(&mut variables);
+    Some(Mitigation::Switch { name: unit.store.variables.info(*variables.first()?).text.to_string() })
 }
 
 /// Recognises a branch that is reached only if the subscripted array is empty. For example, the array is declared as
@@ -100,7 +105,7 @@ fn empty_array(unit: &mut SymbolicUnit<'_>, obligation: &Obligation, path_condit
     };
     let has_elements = Condition::at_most(lower, upper)
         .filter(|condition| !matches!(condition, Condition::True | Condition::False))?;
-    if has_elements.any_place(&mut |variable| !unit.is_named_constant(variable)) {
+    if has_elements.any_variable(&mut |variable| !unit.is_named_constant(variable)) {
         return None;
     }
     let question = unit.store.with_definitions(Condition::all([path_condition.clone(), has_elements]));
@@ -114,8 +119,9 @@ fn empty_argument(
     obligation: &Obligation,
     path_condition: &Condition,
 ) -> Option<Mitigation> {
-    let Subject::Sizes { there: available, .. } = &obligation.subject else { return None };
-    let has_elements = Condition::at_most(&Term::constant(1), &available.number).filter(|_| available.of_elements)?;
+    let Subject::Sizes { available, .. } = &obligation.subject else { return None };
+    let has_elements =
+        Condition::at_most(&Term::constant(1), &available.number).filter(|_| available.counts_elements)?;
     let question = unit.store.with_definitions(Condition::all([path_condition.clone(), has_elements]));
     unit.solver.is_impossible(&[question]).then_some(Mitigation::EmptyArgument)
 }
@@ -134,7 +140,7 @@ fn configured_size(
     };
     let is_configured =
         checked.arrays.iter().any(|named_array| named_array.name == *array && named_array.has_named_bounds);
-    let only_upper = upper.as_constant().or_else(|| unit.checker().only_value(&Condition::True, upper));
+    let only_upper = upper.as_constant().or_else(|| unit.checker().unique_value(&Condition::True, upper));
     let has_one_element = only_upper.is_some() && only_upper == lower.as_constant();
     let is_set_elsewhere = upper.as_constant().is_none() || !unit.fact_sources(&[], &[array.as_str()]).is_empty();
     if !(is_configured && upper.as_constant().is_some() || has_one_element && is_set_elsewhere) {
@@ -143,9 +149,9 @@ fn configured_size(
     if matches!(checked.verdict, Verdict::Contradicts(_)) {
         return Some(Mitigation::Placeholder { array: array.clone() });
     }
-    let in_subscript = unit.store.closure(&[Condition::at_most(value, upper)?]);
-    for tested_variable in tested_numbers(unit, path_condition) {
-        let fit_condition = Condition::at_most(&place_term(tested_variable), upper)?;
+    let in_subscript = unit.store.dependency_closure(&[Condition::at_most(value, upper)?]);
+    for tested_variable in tested_integer_variables(unit, path_condition) {
+        let fit_condition = Condition::at_most(&variable_term(tested_variable), upper)?;
         let fits_on_path = unit.store.with_definitions(Condition::all([path_condition.clone(), fit_condition.clone()]));
         let fits_elsewhere = unit.store.with_definitions(fit_condition);
         if !unit.solver.is_impossible(&[fits_on_path]) || unit.solver.is_impossible(&[fits_elsewhere]) {
@@ -154,18 +160,19 @@ fn configured_size(
         // The variable must be a count of the array's elements: it limits the subscript, or it selects this case.
         let limits = |part: &Condition| {
             part.mentions(tested_variable)
-                && part.any_place(&mut |other_variable| in_subscript.contains(&other_variable))
+                && part.any_variable(&mut |other_variable| in_subscript.contains(&other_variable))
         };
         if path_condition.conjuncts().iter().any(limits)
-            || unit.checker().only_value(path_condition, &place_term(tested_variable)).is_some()
+            || unit.checker().unique_value(path_condition, &variable_term(tested_variable)).is_some()
         {
-            let variable = unit.store.places.info(tested_variable).text.to_string();
+            let variable = unit.store.variables.info(tested_variable).text.to_string();
             return Some(Mitigation::ConfiguredSize { variable, array: array.clone() });
         }
     }
     // A subscript with a constant first or last value is wrong whatever the data are.
     let is_outside = |unit: &SymbolicUnit<'_>, excess: Option<Term>| {
-        let largest = excess.and_then(|excess| unit.store.largest_value(&checked.chain, &excess)?.as_constant());
+        let largest =
+            excess.and_then(|excess| unit.store.largest_value(&checked.enclosing_loops, &excess)?.as_constant());
         largest.is_some_and(|largest| largest > 0)
     };
     let is_certain = is_outside(unit, difference(lower, value)) || is_outside(unit, difference(value, upper));
@@ -179,17 +186,17 @@ fn unused_option(
     path_condition: &Condition,
 ) -> Option<Mitigation> {
     let Subject::Subscript(BoundedSubscript { value, .. }) = &obligation.subject else { return None };
-    if !path_condition.conjuncts().iter().any(|part| is_test(unit, part)) {
+    if !path_condition.conjuncts().iter().any(|part| is_branch_condition(unit, part)) {
         return None;
     }
 
     let (&Atom::SymbolicVariable(variable), 1) = value.single_term().filter(|_| value.constant_term() == 0)? else {
         return None;
     };
-    let PlaceOrigin::Entry(entry) = &unit.store.places.info(variable).origin else { return None };
-    let is_unused =
-        matches!(entry.root, EntryVariable::Global(_)) && unit.checker().only_value(&Condition::True, value) == Some(0);
-    is_unused.then(|| Mitigation::UnusedIndex { name: unit.store.places.text(value) })
+    let VariableOrigin::Entry(entry) = &unit.store.variables.info(variable).origin else { return None };
+    let is_unused = matches!(entry.root, EntryVariable::Global(_))
+        && unit.checker().unique_value(&Condition::True, value) == Some(0);
+    is_unused.then(|| Mitigation::UnusedIndex { name: unit.store.variables.text(value) })
 }
 
 /// Recognises code for a feature that is disabled by a size constant of 0, as in `parameter (maxnests = 0)`. There are
@@ -212,11 +219,11 @@ fn zero_capacity(
             let (code, calls) = (unit.code, unit.code.calls(checked.statement));
             let call = calls.all.iter().find(|call| call.site.span == obligation.span)?;
             let callee = call.callee()?;
-            call.site.arguments.iter().zip(callee.positions(call.site)).find_map(|(argument, position)| {
+            call.site.arguments.iter().zip(callee.dummy_positions(call.site)).find_map(|(argument, position)| {
                 let name = argument.reference()?.as_name()?.name;
                 let symbol = code.resolved.symbol(code.resolved.symbol_at(checked.statement, name)?);
                 let is_zero = matches!(symbol.kind, SymbolKind::Parameter(Some(0)));
-                (is_zero && callee.has_size(position?))
+                (is_zero && callee.is_size_argument(position?))
                     .then(|| Mitigation::ZeroCapacity { name: code.tree.names.text(name).to_owned() })
             })
         }
@@ -225,13 +232,13 @@ fn zero_capacity(
 }
 
 /// Returns the integer variables of a condition, excluding loop counters.
-fn tested_numbers(unit: &SymbolicUnit<'_>, condition: &Condition) -> Vec<SymbolicVariable> {
-    let (mut variables, truths) = (Vec::new(), truths(condition));
-    condition.places(&mut variables);
+fn tested_integer_variables(unit: &SymbolicUnit<'_>, condition: &Condition) -> Vec<SymbolicVariable> {
+    let (mut variables, truths) = (Vec::new(), boolean_variables(condition));
+    condition.collect_variables(&mut variables);
     variables.sort_unstable();
     variables.dedup();
     variables.retain(|variable| {
-        !truths.contains(variable) && unit.store.places.info(*variable).origin != PlaceOrigin::Counted
+        !truths.contains(variable) && unit.store.variables.info(*variable).origin != VariableOrigin::Counter
     });
     variables
 }
@@ -245,22 +252,25 @@ fn untracked_test(
 ) -> Option<Mitigation> {
     let Subject::Subscript(subscript) = &obligation.subject else { return None };
     let mut variables = Vec::new();
-    places_of(&subscript.value, &mut variables);
+    collect_variables(&subscript.value, &mut variables);
     let untracked = variables.into_iter().find(|&variable| unit.store.is_opaque(variable))?;
-    let guarded_path = Condition::all([checked.reached.clone(), obligation.guard.clone()]);
-    let (tests, other_conjuncts): (Vec<Condition>, Vec<Condition>) =
-        guarded_path.conjuncts().iter().cloned().partition(|part| part.mentions(untracked) && is_test(unit, part));
+    let guarded_path = Condition::all([checked.path_condition.clone(), obligation.guard.clone()]);
+    let (tests, other_conjuncts): (Vec<Condition>, Vec<Condition>) = guarded_path
+        .conjuncts()
+        .iter()
+        .cloned()
+        .partition(|part| part.mentions(untracked) && is_branch_condition(unit, part));
     if tests.is_empty() || tests.iter().any(|test| matches!(test, Condition::Compare(Relation::Zero, _))) {
         return None;
     }
-    let within_array = Condition::at_most(&place_term(untracked), subscript.upper.as_ref()?)?;
+    let within_array = Condition::at_most(&variable_term(untracked), subscript.upper.as_ref()?)?;
     let within_array = unit.store.with_definitions(Condition::all([guarded_path, within_array]));
     if !unit.solver.is_impossible(&[within_array]) {
         return None;
     }
     let without_tests =
         unit.store.with_definitions(Condition::all(other_conjuncts.into_iter().chain([obligation.condition.clone()])));
-    let name = unit.store.places.info(untracked).text.to_string();
+    let name = unit.store.variables.info(untracked).text.to_string();
     unit.solver.is_possible(&[without_tests]).then_some(Mitigation::UntrackedTest { name })
 }
 
@@ -273,16 +283,16 @@ fn may_be_one_by_design(unit: &SymbolicUnit<'_>, checked: &CheckedStatement, equ
     let selects_case = |test: &Condition| {
         let Condition::Compare(Relation::Zero, term) = test else { return false };
         let is_selector =
-            |variable| is_argument(variable) && !any_place(&equality.left.1, &mut |size| size == variable);
-        term.constant_term() != 0 && term.atoms().count() == 1 && any_place(term, &mut { is_selector })
+            |variable| is_argument(variable) && !any_variable(&equality.left.1, &mut |size| size == variable);
+        term.constant_term() != 0 && term.atoms().count() == 1 && any_variable(term, &mut { is_selector })
     };
     let comes_from_call = |obligation: &Obligation| {
         obligation.rule == &rules::ARGUMENT_TOO_SMALL || matches!(obligation.subject, Subject::Callee { .. })
     };
     equality.right.is_none()
-        && (checked.reached.conjuncts().iter().any(selects_case)
-            || any_place(&equality.left.1, &mut |variable| !is_argument(variable))
-            || checked.open.iter().any(|&index| comes_from_call(&checked.obligations[index]))
+        && (checked.path_condition.conjuncts().iter().any(selects_case)
+            || any_variable(&equality.left.1, &mut |variable| !is_argument(variable))
+            || checked.unproved.iter().any(|&index| comes_from_call(&checked.obligations[index]))
             || checked.arrays.iter().any(|array| array.has_named_bounds && array.extents.iter().any(is_unit_extent)))
 }
 
@@ -291,9 +301,9 @@ fn may_be_one_by_design(unit: &SymbolicUnit<'_>, checked: &CheckedStatement, equ
 /// does not receive them if it only matches the whole shape of an array that is allocated elsewhere.
 fn may_be_equal_by_design(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement, equality: &Equality) -> bool {
     let Some((_, right)) = &equality.right else { return false };
-    let is_set_elsewhere = |extent: &Term| any_place(extent, &mut |variable| !is_argument_value(unit, variable));
+    let is_set_elsewhere = |extent: &Term| any_variable(extent, &mut |variable| !is_argument_value(unit, variable));
     let matches_shapes =
-        checked.open.iter().all(|&index| matches!(checked.obligations[index].subject, Subject::Shapes { .. }));
+        checked.unproved.iter().all(|&index| matches!(checked.obligations[index].subject, Subject::Shapes { .. }));
     is_set_elsewhere(right)
         || is_set_elsewhere(&equality.left.1)
         || matches_shapes && !unit.fact_sources(&[], &[equality.array.as_str()]).is_empty()
@@ -301,13 +311,13 @@ fn may_be_equal_by_design(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatemen
 
 /// Returns whether a symbolic variable is the value of a dummy argument on entry.
 fn is_argument_value(unit: &SymbolicUnit<'_>, variable: SymbolicVariable) -> bool {
-    let PlaceOrigin::Entry(entry) = &unit.store.places.info(variable).origin else { return false };
+    let VariableOrigin::Entry(entry) = &unit.store.variables.info(variable).origin else { return false };
     matches!((&entry.root, entry.aspect), (EntryVariable::Dummy(_), Aspect::Value))
 }
 
 /// Returns the condition under which an access beyond the declared end of a dummy array stays within the actual
 /// argument. `accesses` are the statement's references to dummy arrays.
-pub(super) fn within_actual(
+pub(super) fn within_actual_condition(
     unit: &mut SymbolicUnit<'_>,
     checked: &CheckedStatement,
     accesses: &[DummyAccess],
@@ -318,8 +328,8 @@ pub(super) fn within_actual(
     let access = enclosing.max_by_key(|access| access.span.start)?;
     let key = ArrayKey { symbol: access.dummy, components: Vec::new() };
     let dimensions = unit.entry_dimensions(&key)?;
-    let loops = [checked.chain.as_slice(), &obligation.regions].concat();
-    let storage = place_term(unit.entry_place(&key, Aspect::Storage));
+    let loops = [checked.enclosing_loops.as_slice(), &obligation.regions].concat();
+    let storage = variable_term(unit.entry_variable(&key, Aspect::Storage));
     match &obligation.subject {
         Subject::Subscript(BoundedSubscript { array, dimension: (dimension, rank), value, lower, .. })
             if dimension == rank && *array == unit.code.name_of(&key) =>
@@ -334,7 +344,7 @@ pub(super) fn within_actual(
             let is_within = Condition::all([is_above_start, Condition::at_most(&required, &storage)?]);
             Some(Condition::implies(&Condition::all(has_elements), is_within))
         }
-        Subject::Sizes { there: available, needed: required }
+        Subject::Sizes { available, required }
             if obligation.rule == &rules::ARGUMENT_TOO_SMALL && access.span == obligation.span =>
         {
             let missing = unit.store.largest_value(&loops, &difference(&required.number, &available.number)?)?;

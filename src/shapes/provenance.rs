@@ -8,20 +8,20 @@ use super::rules;
 use crate::forward::{CheckedStatement, FactContradiction, Obligation, Subject, SymbolicUnit, Verdict};
 
 /// Maximum number of facts that one finding shows.
-const MAX_SOURCES: usize = 5;
+const MAX_SHOWN_FACTS: usize = 5;
 
 /// Adds one remark to a statement's finding for each program fact on which the finding depends.
-pub(super) fn explain(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement, finding: &mut Finding) {
+pub(super) fn add_fact_remarks(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement, finding: &mut Finding) {
     let blamed_obligations: Vec<&Obligation> = match (&checked.verdict, &checked.counterexample) {
         (Verdict::Fails(number, _), _) | (_, Some((number, _))) => vec![&checked.obligations[*number]],
-        _ => checked.open.iter().map(|&number| &checked.obligations[number]).collect(),
+        _ => checked.unproved.iter().map(|&number| &checked.obligations[number]).collect(),
     };
     let mut conditions: Vec<Condition> =
         blamed_obligations.iter().map(|obligation| obligation.condition.clone()).collect();
     // The range of a loop matters if a subscript depends on its variable.
-    let variables = unit.store.closure(&conditions);
-    let is_related = |part: &&Condition| part.any_place(&mut |variable| variables.contains(&variable));
-    conditions.extend(checked.reached.conjuncts().iter().filter(is_related).cloned());
+    let variables = unit.store.dependency_closure(&conditions);
+    let is_related = |part: &&Condition| part.any_variable(&mut |variable| variables.contains(&variable));
+    conditions.extend(checked.path_condition.conjuncts().iter().filter(is_related).cloned());
     let mut arrays: Vec<&str> = Vec::new();
     for obligation in blamed_obligations {
         match &obligation.subject {
@@ -31,26 +31,26 @@ pub(super) fn explain(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement, f
             }
         }
     }
-    for source in unit.fact_sources(&conditions, &arrays).into_iter().take(MAX_SOURCES) {
-        finding.remark(source);
+    for source in unit.fact_sources(&conditions, &arrays).into_iter().take(MAX_SHOWN_FACTS) {
+        finding.add_remark(source);
     }
 }
 
 /// Returns a finding for each fact that the user stated and that a unit contradicts. The findings are placed at the
 /// unit's first statement.
-pub(super) fn contradictions(unit: &mut SymbolicUnit<'_>) -> Vec<Finding> {
+pub(super) fn contradicted_facts(unit: &mut SymbolicUnit<'_>) -> Vec<Finding> {
     let tree = unit.code.tree;
     let mut findings = Vec::new();
     for FactContradiction { fact, is_assigned, sources } in unit.contradicted_facts() {
         let first = tree.statements[tree.units[unit.code.flow.unit].first].span;
-        let (text, origin, name) = (&fact.text, &fact.place, tree.unit_path(unit.code.flow.unit));
+        let (text, origin, name) = (&fact.text, &fact.location, tree.unit_path(unit.code.flow.unit));
         let verb_phrase = if is_assigned { "is false after" } else { "cannot hold in" };
         let message = format!("The stated fact '{text}' ({origin}) {verb_phrase} '{name}'");
         let mut finding =
             Finding::new(&rules::CONTRADICTED_FACT, Location::from_span(&tree.source.texts, first), message);
-        finding.concerns(text);
-        finding.concerns(&name);
-        sources.into_iter().for_each(|source| finding.remark(source));
+        finding.add_subject(text);
+        finding.add_subject(&name);
+        sources.into_iter().for_each(|source| finding.add_remark(source));
         finding.cause = (!is_assigned).then(|| text.clone());
         findings.push(finding);
     }

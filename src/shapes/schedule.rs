@@ -23,7 +23,7 @@ use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
 use super::file::{ComponentShapes, FileRequest, UnitAnalysis};
-use super::kept::ShapesOfFile;
+use super::kept::FileShapeSummary;
 
 /// The number of executable statements from which the results of a file's components are stored. A smaller file is
 /// analysed again in a few milliseconds.
@@ -33,7 +33,7 @@ const MIN_STATEMENTS_TO_STORE: usize = 300;
 pub(super) struct Schedule<'v> {
     view: &'v FileView<'v>,
     program: &'v ProgramModel,
-    others: &'v SummaryLookup<'v, ShapesOfFile>,
+    other_summaries: &'v SummaryLookup<'v, FileShapeSummary>,
     calls: Traced<FileCalls<'v>>,
     /// The components, callees before their callers.
     components: Vec<ScheduledComponent>,
@@ -57,7 +57,7 @@ impl<'v> Schedule<'v> {
     pub(super) fn new(
         view: &'v FileView<'v>,
         program: &'v ProgramModel,
-        summaries: &'v SummaryLookup<'v, ShapesOfFile>,
+        summaries: &'v SummaryLookup<'v, FileShapeSummary>,
     ) -> Self {
         let traced = Traced::new(|| FileCalls::new(view, &program.calls));
         let calls = traced.get();
@@ -69,7 +69,7 @@ impl<'v> Schedule<'v> {
             index_of.extend(units.iter().map(|&unit| (unit, components.len())));
             components.push(ScheduledComponent { units, is_recursive, is_outermost: !is_recursive, callees });
         }
-        Schedule { view, program, others: summaries, calls: traced, components }
+        Schedule { view, program, other_summaries: summaries, calls: traced, components }
     }
 
     /// Returns the calls of the file.
@@ -91,7 +91,7 @@ impl<'v> Schedule<'v> {
     }
 
     /// Returns for each component whether it contains or directly calls one of the `units`.
-    pub(super) fn components_around(&self, units: &BTreeSet<UnitId>) -> Vec<bool> {
+    pub(super) fn components_containing_or_calling(&self, units: &BTreeSet<UnitId>) -> Vec<bool> {
         let contains = |index: &usize| self.components[*index].units.iter().any(|unit| units.contains(unit));
         (0..self.components.len())
             .map(|index| contains(&index) || self.components[index].callees.iter().any(contains))
@@ -115,7 +115,7 @@ impl<'v> Schedule<'v> {
         match cache.filter(|_| self.statement_count(&wanted_indices) >= MIN_STATEMENTS_TO_STORE) {
             None => self.analyse(&wanted_indices, request, &results),
             Some(cache) => cache.update(self.view, &|stored: Option<StoredComponents>| {
-                let (keys, stored) = (self.keys(&wanted_indices), stored.unwrap_or_default().0);
+                let (keys, stored) = (self.input_hashes(&wanted_indices), stored.unwrap_or_default().0);
                 for (&index, key) in &keys {
                     if let Some(result) = key.and_then(|key| stored.get(&key)) {
                         results[index].get_or_init(|| Arc::clone(result));
@@ -134,12 +134,12 @@ impl<'v> Schedule<'v> {
         let missing: Vec<usize> =
             wanted_indices.iter().copied().filter(|&index| results[index].get().is_none()).collect();
         tracing::debug!(path = ?self.view.path(), analysed = missing.len(), of = self.components.len(), "components");
-        let Schedule { view, program, others: summaries, ref components, .. } = *self;
+        let Schedule { view, program, other_summaries: summaries, ref components, .. } = *self;
         let next = AtomicUsize::new(0);
         let work = |calls: &FileCalls<'_>| {
             let analysis = LazyCell::new(|| UnitAnalysis::new(view, calls, summaries, request));
             while let Some(&index) = missing.get(next.fetch_add(1, Ordering::Relaxed)) {
-                result(index, &analysis, components, results);
+                component_result(index, &analysis, components, results);
             }
         };
         // The calls of a file have caches that threads cannot share.
@@ -149,23 +149,26 @@ impl<'v> Schedule<'v> {
 
     /// Returns a hash of the inputs of each wanted component, apart from the facts about the program, on which the
     /// stored results depend as a whole. The hash is `None` if it cannot be computed.
-    fn keys(&self, wanted_indices: &[usize]) -> BTreeMap<usize, Option<u128>> {
+    fn input_hashes(&self, wanted_indices: &[usize]) -> BTreeMap<usize, Option<u128>> {
         let (tree, texts) = (self.view.tree(), self.view.procedure_texts());
         let declarations = tree.statements.iter().zip(&tree.source.statements);
         let declarations = declarations.filter(|(statement, _)| matches!(statement.kind, declarative!()));
         let declarations: Vec<&[u8]> = declarations.map(|(_, logical)| tree.source.text(logical)).collect();
-        let file_digest = digest(&(declarations, self.view.names().meanings(tree)));
+        let file_digest = digest(&(declarations, self.view.names().meaning_fingerprint(tree)));
         let mut keys: BTreeMap<usize, Option<u128>> = BTreeMap::new();
         for &index in wanted_indices {
             let ScheduledComponent { units, is_outermost, callees, .. } = &self.components[index];
             let unit_texts =
-                Vec::from_iter(units.iter().map(|&unit| (unit, tree.units[unit].first, texts.of_unit(unit))));
+                Vec::from_iter(units.iter().map(|&unit| (unit, tree.units[unit].first, texts.unit_digest(unit))));
             let statements = units.iter().flat_map(|&unit| self.calls().procedures.statements(unit));
-            let locations =
-                statements.flat_map(|&id| self.calls().sites(id)).flat_map(|site| self.calls().summarised(site));
+            let locations = statements
+                .flat_map(|&id| self.calls().sites(id))
+                .flat_map(|site| self.calls().summarised_callees(site));
             let summaries = locations.filter_map(|location| match location {
-                ProcedureLocation::Here(_) => None,
-                ProcedureLocation::OtherFile { file, module, name } => Some(self.others.digest_of(file, module, name)),
+                ProcedureLocation::ThisFile(_) => None,
+                ProcedureLocation::OtherFile { file, module, name } => {
+                    Some(self.other_summaries.procedure_digest(file, module, name))
+                }
             });
             let dependency_digests: Option<Vec<u128>> =
                 callees.iter().map(|callee| keys[callee]).chain(summaries).collect();
@@ -187,14 +190,15 @@ impl<'v> Schedule<'v> {
 }
 
 /// Returns the result of a component. Analyses the component, or waits for the thread that does.
-fn result<'r>(
+fn component_result<'r>(
     index: usize,
     analysis: &UnitAnalysis<'_>,
     components: &[ScheduledComponent],
     results: &'r [OnceLock<Arc<ComponentShapes>>],
 ) -> &'r ComponentShapes {
     results[index].get_or_init(|| {
-        let callees = components[index].callees.iter().map(|&callee| result(callee, analysis, components, results));
-        Arc::new(analysis.component(&components[index], &Vec::from_iter(callees)))
+        let callees =
+            components[index].callees.iter().map(|&callee| component_result(callee, analysis, components, results));
+        Arc::new(analysis.analyse_component(&components[index], &Vec::from_iter(callees)))
     })
 }

@@ -1,6 +1,6 @@
 //! Checks that the schema in `docs` matches the record types.
 
-use camfort_diagnostics::documented::{assert_made_from, schema_of};
+use camfort_diagnostics::documented::{assert_up_to_date, schema_of};
 use camfort_diagnostics::render::json::{FileRecord, FindingRecord, VERSION};
 use schemars::JsonSchema;
 
@@ -20,5 +20,5 @@ struct ShapesDocument<'d> {
 
 #[test]
 fn the_documented_schema_is_that_of_the_records() {
-    assert_made_from("schemas/shapes.schema.json", &schema_of::<ShapesDocument<'_>>());
+    assert_up_to_date("schemas/shapes.schema.json", &schema_of::<ShapesDocument<'_>>());
 }

@@ -10,23 +10,23 @@ use camfort_syntax::{
 
 use super::collect::{Extents, ObligationCollector};
 use super::rules;
-use crate::forward::{Amount, Obligation, Point, StatementObligations, Subject, concurrent};
+use crate::forward::{Amount, Obligation, Point, StatementObligations, Subject, add_concurrent_counters};
 
 /// Returns the proof obligations of the statement that is being analysed at `point`.
 pub(super) fn obligations(point: &mut Point<'_, '_>) -> StatementObligations {
     let mut collector = ObligationCollector::default();
     let tree = point.unit.code.tree;
     let kind = &tree.statements[point.statement].kind;
-    if !tree.hides(point.statement) {
+    if !tree.is_fypp_generated(point.statement) {
         let headers = forall_headers(point);
         collector.within_foralls(point, &headers, kind);
         // The statement's own obligations are reported first, and the tolerable ones last.
         let rank = |obligation: &Obligation| {
             (obligation.tolerance.is_some(), matches!(obligation.subject, Subject::Callee { .. }))
         };
-        collector.found.obligations.sort_by_key(rank);
+        collector.obligations.obligations.sort_by_key(rank);
     }
-    collector.found
+    collector.obligations
 }
 
 /// Returns the headers of the FORALL constructs around a statement, outermost first.
@@ -65,9 +65,9 @@ impl ObligationCollector {
         header: &ConcurrentHeader,
         visit: impl FnOnce(&mut Self, &mut Point<'_, '_>),
     ) {
-        self.inside(point, |collector, point, region| {
-            let range = concurrent(point, region, header);
-            collector.under(range, |collector| visit(collector, point));
+        self.inside_loop(point, |collector, point, region| {
+            let range = add_concurrent_counters(point, region, header);
+            collector.under_condition(range, |collector| visit(collector, point));
         });
     }
 
@@ -83,7 +83,7 @@ impl ObligationCollector {
             Kind::If { condition, action } => {
                 self.visit(point, condition);
                 let condition = point.condition(condition);
-                self.under(condition, |collector| collector.statement(point, &action.kind));
+                self.under_condition(condition, |collector| collector.statement(point, &action.kind));
             }
             Kind::IfThen(value) | Kind::ElseIf(value, _) | Kind::SelectCase(value) => self.visit(point, value),
             Kind::ComputedGoTo(_, selector) => self.visit(point, selector),
@@ -100,10 +100,10 @@ impl ObligationCollector {
                     }
                 }
             }
-            Kind::Where { mask, action } => self.masked(point, mask, &action.kind),
+            Kind::Where { mask, action } => self.masked_statement(point, mask, &action.kind),
             Kind::WhereConstruct(mask) | Kind::ElseWhere(Some(mask), _) => {
                 self.visit(point, mask);
-                self.in_where(point, mask);
+                self.nested_mask(point, mask);
             }
             Kind::Forall { header, action } => {
                 self.forall(point, header, |collector, point| collector.statement(point, &action.kind));
@@ -153,10 +153,10 @@ impl ObligationCollector {
         let mut defined_names = Vec::new();
         for item in &transfer.items {
             if transfer.operation.is_input() {
-                given_by(item, &mut defined_names);
+                collect_defined_names(item, &mut defined_names);
             }
             // Earlier items have already been read at this point (12.6.4.1).
-            if !asks_for_one_of(item, &defined_names) {
+            if !uses_any_name(item, &defined_names) {
                 self.visit(point, item);
             }
             if let ExpressionKind::ImpliedDo(implied) = &item.kind {
@@ -191,20 +191,20 @@ impl ObligationCollector {
         let target_text = point.text(span);
         let right = self.shape(point, value);
         let left = self.shape(point, &target_expression);
-        self.masked_by_construct(point, &left, &target_text, span);
+        self.require_mask_conformance(point, &left, &target_text, span);
         self.defined_operation(point, value);
-        if takes_shape(point, target) || point.context().is_defined_assignment(target, value) {
+        if reallocates_target(point, target) || point.context().is_defined_assignment(target, value) {
             return;
         }
         // The compiler rejects an array that is assigned to a scalar.
         if left.as_ref().is_some_and(|left| !left.is_empty()) {
             let right_text = point.text(value.span);
-            self.conforming(&rules::SHAPES_DIFFER, value.span, (left, target_text), (right, right_text));
+            self.require_conformance(&rules::SHAPES_DIFFER, value.span, (left, target_text), (right, right_text));
         }
     }
 
     /// Adds the obligation that an array inside a WHERE construct has the same shape as the construct's mask.
-    fn masked_by_construct(
+    fn require_mask_conformance(
         &mut self,
         point: &mut Point<'_, '_>,
         shape: &Extents,
@@ -218,24 +218,24 @@ impl ObligationCollector {
         let mask_text =
             camfort_semantics::names::ExpressionContext { statement: header, ..point.context() }.text(mask.span);
         let pair = ((shape.clone(), text.to_owned()), (mask_shape, mask_text));
-        self.conforming(&rules::SHAPES_DIFFER, span, pair.0, pair.1);
+        self.require_conformance(&rules::SHAPES_DIFFER, span, pair.0, pair.1);
     }
 
     /// Collects the obligations of a mask expression inside a WHERE construct.
-    fn in_where(&mut self, point: &mut Point<'_, '_>, mask: &Expression) {
+    fn nested_mask(&mut self, point: &mut Point<'_, '_>, mask: &Expression) {
         let shape = point.shape(mask);
         let text = point.text(mask.span);
-        self.masked_by_construct(point, &shape, &text, mask.span);
+        self.require_mask_conformance(point, &shape, &text, mask.span);
     }
 
-    fn masked(&mut self, point: &mut Point<'_, '_>, mask: &Expression, action: &StatementKind) {
+    fn masked_statement(&mut self, point: &mut Point<'_, '_>, mask: &Expression, action: &StatementKind) {
         let mask_shape = self.shape(point, mask);
         self.statement(point, action);
         if let StatementKind::Assignment { target, .. } = action {
             let target = as_expression(target);
             let (shape, text) = (point.shape(&target), point.text(target.span));
             let mask_text = point.text(mask.span);
-            self.conforming(&rules::SHAPES_DIFFER, mask.span, (shape, text), (mask_shape, mask_text));
+            self.require_conformance(&rules::SHAPES_DIFFER, mask.span, (shape, text), (mask_shape, mask_text));
         }
     }
 
@@ -275,10 +275,10 @@ impl ObligationCollector {
             return;
         };
         let name = object.parts.last().map_or("", |part| point.unit.code.tree.names.text(part.name.name));
-        let variables = &point.unit.store.places;
+        let variables = &point.unit.store.variables;
         let bounds = format!("{}:{}", variables.text(&lower), variables.text(&upper));
         let message = format!("'{name}' is allocated with a negative extent (bounds {bounds})");
-        self.anomaly(&rules::EXTENT_NEGATIVE, item.span, non_negative_condition, message, vec![name.to_owned()]);
+        self.record_anomaly(&rules::EXTENT_NEGATIVE, item.span, non_negative_condition, message, vec![name.to_owned()]);
     }
 
     fn pointer_assignment(&mut self, point: &mut Point<'_, '_>, target: &Reference, value: &Expression) {
@@ -301,8 +301,8 @@ impl ObligationCollector {
         let condition = Condition::at_most(&required, &available);
         let text = point.text(value.span);
         let subject = Subject::Sizes {
-            there: Amount::of_elements(format!("'{text}' has"), available).with_owner(text),
-            needed: Amount::new("the pointer's bounds need", required),
+            available: Amount::in_elements(format!("'{text}' has"), available).with_quoted_code(text),
+            required: Amount::new("the pointer's bounds need", required),
         };
         self.require(&rules::ARGUMENT_TOO_SMALL, value.span, condition, subject);
     }
@@ -329,7 +329,7 @@ fn where_header(point: &Point<'_, '_>, statement: StatementId) -> Option<Stateme
 }
 
 /// Returns whether an assignment reallocates its left side to the shape of its right side.
-fn takes_shape(point: &Point<'_, '_>, target: &Reference) -> bool {
+fn reallocates_target(point: &Point<'_, '_>, target: &Reference) -> bool {
     let is_whole_array = target.parts.last().is_some_and(|part| part.lists.is_empty());
     if !is_whole_array {
         return false;
@@ -345,18 +345,20 @@ fn takes_shape(point: &Point<'_, '_>, target: &Reference) -> bool {
                 let name = point.unit.code.tree.names.text(parts[parts.len() - 1].name.name);
                 point.unit.code.resolved.component(id, name)
             });
-            component.is_none_or(|component| component.properties.allocatable)
+            component.is_none_or(|component| component.attributes.allocatable)
         }
     }
 }
 
 /// Collects the names of the whole variables that an item of a READ statement defines.
-fn given_by(item: &Expression, defined_names: &mut Vec<Name>) {
+fn collect_defined_names(item: &Expression, defined_names: &mut Vec<Name>) {
     match &item.kind {
         ExpressionKind::Reference(reference) if may_be_scalar(reference) => {
             defined_names.push(reference.parts[0].name.name)
         }
-        ExpressionKind::ImpliedDo(implied) => implied.items.iter().for_each(|inner| given_by(inner, defined_names)),
+        ExpressionKind::ImpliedDo(implied) => {
+            implied.items.iter().for_each(|inner| collect_defined_names(inner, defined_names))
+        }
         ExpressionKind::Literal(_)
         | ExpressionKind::Complex(_)
         | ExpressionKind::Reference(_)
@@ -374,7 +376,7 @@ fn given_by(item: &Expression, defined_names: &mut Vec<Name>) {
 }
 
 /// Returns whether an input item uses one of these names in a subscript or in the bounds of an implied DO.
-fn asks_for_one_of(item: &Expression, names: &[Name]) -> bool {
+fn uses_any_name(item: &Expression, names: &[Name]) -> bool {
     let mut uses_name = false;
     let mut visit = |inner: &Expression| {
         if let ExpressionKind::Reference(reference) = &inner.kind {
@@ -387,7 +389,7 @@ fn asks_for_one_of(item: &Expression, names: &[Name]) -> bool {
             let bounds = [Some(&implied.lower), Some(&implied.upper), implied.step.as_ref()];
             bounds.into_iter().flatten().for_each(|bound| walk_subexpressions(bound, &mut visit));
             let outer_names: Vec<Name> = names.iter().copied().filter(|name| *name != implied.variable.name).collect();
-            return uses_name || implied.items.iter().any(|inner| asks_for_one_of(inner, &outer_names));
+            return uses_name || implied.items.iter().any(|inner| uses_any_name(inner, &outer_names));
         }
         ExpressionKind::Literal(_)
         | ExpressionKind::Complex(_)

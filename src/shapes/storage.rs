@@ -2,9 +2,10 @@
 //! accesses, and subscripts that deliberately run into the next column.
 
 use camfort_math::symbolic::{
-    Atom, Condition, SymbolicVariable, Term, any_place, constant, difference, place_term, product, substitute, sum,
+    Atom, Condition, SymbolicVariable, Term, any_variable, constant, difference, product, substitute, sum,
+    variable_term,
 };
-use camfort_semantics::flow::canonical;
+use camfort_semantics::flow::canonical_symbol;
 use camfort_semantics::names::SymbolId;
 use camfort_source::Span;
 use camfort_syntax::{Argument, ArgumentValue, ExpressionKind, Reference};
@@ -19,7 +20,7 @@ impl ObligationCollector {
     pub(super) fn record_access(&mut self, point: &mut Point<'_, '_>, reference: &Reference, span: Span) {
         let Some(dummy) = dummy_array(point, reference) else { return };
         let last = last_position(point, reference);
-        self.record_last(point, dummy, span, last);
+        self.record_last_position(point, dummy, span, last);
     }
 
     /// If a reference names a dummy string, records the last character that the reference accesses.
@@ -30,13 +31,13 @@ impl ObligationCollector {
             Some(range) => last_subscript(point, range, &characters).and_then(|last| largest_reached(point, &last)),
             None => characters.upper,
         };
-        self.record_last(point, dummy, span, last);
+        self.record_last_position(point, dummy, span, last);
     }
 
-    fn record_last(&mut self, point: &Point<'_, '_>, dummy: SymbolId, span: Span, last: Option<Term>) {
-        let guard = point.unit.store.tests_of_entry(&Condition::all([point.reached.clone(), self.guard()]));
+    fn record_last_position(&mut self, point: &Point<'_, '_>, dummy: SymbolId, span: Span, last: Option<Term>) {
+        let guard = point.unit.store.entry_conjuncts(&Condition::all([point.path_condition.clone(), self.guard()]));
         let ends = last.map(|position| LastAccess { position, guard }).into_iter().collect();
-        self.found.accesses.push(DummyAccess { dummy, span, ends });
+        self.obligations.accesses.push(DummyAccess { dummy, span, last_accesses: ends });
     }
 
     /// Records which elements a callee accesses in each of the caller's dummy arrays that the call passes on. These
@@ -45,7 +46,7 @@ impl ObligationCollector {
         for (position, argument) in call.site.arguments.iter().enumerate() {
             let Some(actual) = argument.expression() else { continue };
             let ExpressionKind::Reference(reference) = &actual.kind else { continue };
-            let Some(access) = self.found.accesses.iter_mut().rfind(|access| access.span == actual.span) else {
+            let Some(access) = self.obligations.accesses.iter_mut().rfind(|access| access.span == actual.span) else {
                 continue;
             };
             let subscripts = reference.parts[0].lists.first().map(|list| &list.items);
@@ -54,24 +55,25 @@ impl ObligationCollector {
             }
             let is_string = dummy_string(point, reference).is_some();
             let Some(ends) = passed_footprint(point, call, position, is_string) else { continue };
-            let Some(argument_access) = access.ends.pop() else { continue };
+            let Some(argument_access) = access.last_accesses.pop() else { continue };
             let first = if subscripts.is_some() { argument_access.position } else { constant(1) };
             let shifted = ends.iter().filter_map(|end| {
                 let position = sum(&first, &largest_reached(point, &end.position)?)?.checked_add_constant(-1)?;
                 let guard =
-                    Condition::all([argument_access.guard.clone(), point.unit.store.tests_of_entry(&end.guard)]);
+                    Condition::all([argument_access.guard.clone(), point.unit.store.entry_conjuncts(&end.guard)]);
                 Some(LastAccess { position, guard })
             });
-            access.ends = shifted.collect();
+            access.last_accesses = shifted.collect();
         }
     }
 }
 
 /// Returns the dummy array of explicit shape or assumed size that a reference begins with.
 fn dummy_array(point: &Point<'_, '_>, reference: &Reference) -> Option<SymbolId> {
-    let symbol = canonical(point.unit.code.resolved, point.symbol(reference).filter(|_| reference.parts.len() == 1)?);
+    let symbol =
+        canonical_symbol(point.unit.code.resolved, point.symbol(reference).filter(|_| reference.parts.len() == 1)?);
     let is_dummy = point.unit.code.resolved.symbol(symbol).is_dummy && point.unit.code.dummies.contains(&Some(symbol));
-    (is_dummy && point.unit.code.declared.has_explicit_shape(symbol)).then_some(symbol)
+    (is_dummy && point.unit.code.declared_arrays.has_explicit_shape(symbol)).then_some(symbol)
 }
 
 /// Returns the scalar dummy string of constant length that a reference names, and that length.
@@ -103,7 +105,7 @@ fn last_position(point: &mut Point<'_, '_>, reference: &Reference) -> Option<Ter
 /// left early, need not reach its last iteration.
 fn largest_reached(point: &Point<'_, '_>, term: &Term) -> Option<Term> {
     let runs_to_end = |region: &LoopRegionId| point.unit.store.regions[*region].exits.targets.is_empty();
-    let loops: Vec<LoopRegionId> = point.chain.iter().copied().filter(runs_to_end).collect();
+    let loops: Vec<LoopRegionId> = point.enclosing_loops.iter().copied().filter(runs_to_end).collect();
     point.unit.store.largest_value(&loops, term)
 }
 
@@ -124,7 +126,7 @@ fn last_subscript(point: &mut Point<'_, '_>, item: &Argument, dimension: &Dimens
 
 /// Returns the number of elements of an array with these dimensions, assuming that no dimension is empty.
 pub(super) fn element_count(dimensions: &[DimensionBounds]) -> Option<Term> {
-    dimensions.iter().try_fold(constant(1), |count, dimension| product(&count, &dimension.distance()?))
+    dimensions.iter().try_fold(constant(1), |count, dimension| product(&count, &dimension.signed_extent()?))
 }
 
 /// Returns whether a subscript deliberately runs over several columns, as in `g(i,1)` for `i = 1, nx*ny`.
@@ -132,7 +134,7 @@ pub(super) fn element_count(dimensions: &[DimensionBounds]) -> Option<Term> {
 /// `dimensions` starts at the subscript's own dimension, and `following` holds the later subscripts. The loop must
 /// cover at least two columns without leaving the array. An off-by-one error or a loop over the wrong dimension does
 /// not count.
-pub(super) fn is_walk(
+pub(super) fn is_multi_column_walk(
     point: &mut Point<'_, '_>,
     value: &Term,
     dimensions: &[DimensionBounds],
@@ -148,12 +150,12 @@ fn walk_fits(
     following: &[Argument],
 ) -> Option<bool> {
     let [current, next, ..] = dimensions else { return None };
-    let last = point.unit.store.largest_in_loops(&point.chain, value).filter(|last| last != value)?;
-    let (length, column) = (difference(&last, &current.lower)?.checked_add_constant(1)?, current.distance()?);
+    let last = point.unit.store.largest_in_loops(&point.enclosing_loops, value).filter(|last| last != value)?;
+    let (length, column) = (difference(&last, &current.lower)?.checked_add_constant(1)?, current.signed_extent()?);
     let columns = column_count(&length, &column);
     // A linear length cannot equal or nearly fill a product of two variable extents.
     let is_product =
-        column.as_constant().is_none() && next.distance().is_some_and(|distance| distance.as_constant().is_none());
+        column.as_constant().is_none() && next.signed_extent().is_some_and(|distance| distance.as_constant().is_none());
     let ranks = if is_product && is_linear(&length) { 0..0 } else { 2..dimensions.len() + 1 };
     let counts: Vec<Term> = ranks.map_while(|rank| element_count(&dimensions[..rank])).collect();
     let whole_rank = counts.iter().position(|count| *count == length).map(|index| index + 2);
@@ -173,18 +175,18 @@ fn walk_fits(
     let start = subscripts.first()?;
     let is_counter = |variable: SymbolicVariable| {
         point
-            .chain
+            .enclosing_loops
             .iter()
             .flat_map(|&region| &point.unit.store.regions[region].counters)
-            .any(|counter| counter.place == variable)
+            .any(|counter| counter.variable == variable)
     };
     let Some(columns) = columns else {
         return Some(
-            has_whole_columns && whole_rank.is_none() && !any_place(start, &mut |variable| is_counter(variable)),
+            has_whole_columns && whole_rank.is_none() && !any_variable(start, &mut |variable| is_counter(variable)),
         );
     };
     let is_strided = |(atom, factor): (&Atom, i64)| matches!(atom, Atom::SymbolicVariable(_)) && factor % columns == 0;
-    if any_place(start, &mut |variable| is_counter(variable)) {
+    if any_variable(start, &mut |variable| is_counter(variable)) {
         return Some(start.terms().all(is_strided));
     }
     let last_column = start.clone().checked_add_constant(columns - 1)?;
@@ -205,8 +207,8 @@ fn nearly_fills(length: &Term, plane: &Term) -> bool {
 
 /// Returns whether `length` is the product of the variable `column` and a factor that is not constant.
 fn is_variable_multiple(length: &Term, column: &Term) -> bool {
-    let without_column = substitute(length, &|variable| (place_term(variable) == *column).then(|| constant(0)));
-    without_column == Some(constant(0)) && length.atoms().any(|atom| matches!(atom, Atom::Applied(_)))
+    let without_column = substitute(length, &|variable| (variable_term(variable) == *column).then(|| constant(0)));
+    without_column == Some(constant(0)) && length.atoms().any(|atom| matches!(atom, Atom::Application(_)))
 }
 
 /// Returns the number of columns that `length` consecutive elements touch, if that number is constant and the elements

@@ -7,8 +7,10 @@ use smallvec::SmallVec;
 
 use super::collect::{Extents, ObligationCollector, section_extent};
 use super::rules;
-use super::storage::is_walk;
-use crate::forward::{BoundedSubscript, DimensionBounds, Dimensions, NamedArray, Point, Subject, Tolerance, step_of};
+use super::storage::is_multi_column_walk;
+use crate::forward::{
+    BoundedSubscript, DimensionBounds, Dimensions, NamedArray, Point, Subject, Tolerance, constant_step,
+};
 
 impl ObligationCollector {
     /// Adds the bounds obligations for the subscripts of part number `part_index` of a reference, such as `b(j)` in
@@ -28,27 +30,34 @@ impl ObligationCollector {
         self.record_access(point, prefix, span);
         let Some(list) = part.lists.first() else {
             let dimensions = dimensions?;
-            self.name_array(point, prefix, &dimensions);
+            self.record_array_name(point, prefix, &dimensions);
             let extents: Extents = dimensions.iter().map(|dimension| dimension.extent.clone()).collect();
             return extents;
         };
-        part.lists.iter().skip(1).for_each(|list| self.list(point, list));
+        part.lists.iter().skip(1).for_each(|list| self.argument_list(point, list));
         if may_be_substring(point, prefix, list) {
-            self.list(point, list);
+            self.argument_list(point, list);
             return None;
         }
-        let is_usable =
-            |dimensions: &Dimensions| dimensions.len() == list.items.len() && !is_unused(point, prefix, dimensions);
+        let is_usable = |dimensions: &Dimensions| {
+            dimensions.len() == list.items.len() && !is_declared_empty(point, prefix, dimensions)
+        };
         let dimensions = dimensions.filter(is_usable);
         if let Some(dimensions) = &dimensions {
-            self.name_array(point, prefix, dimensions);
+            self.record_array_name(point, prefix, dimensions);
         }
         let rank = list.items.len();
         let mut extents = Some(Vec::new());
         for (number, item) in list.items.iter().enumerate() {
             let bounds = dimensions.as_ref().map(|dimensions| &dimensions[number]);
             let rest = dimensions.as_ref().map(|dimensions| (&dimensions[number..], &list.items[number + 1..]));
-            let site = About { array: prefix, reference: span, item: item.span, dimension: (number + 1, rank), rest };
+            let site = SubscriptContext {
+                array: prefix,
+                reference_span: span,
+                item_span: item.span,
+                dimension: (number + 1, rank),
+                remaining_dimensions: rest,
+            };
             let extent = match &item.value {
                 ArgumentValue::Expression(index) => self.subscript(point, index, bounds, &site),
                 ArgumentValue::Section(section) => self.section(point, section, bounds, &site).map(Some),
@@ -64,15 +73,15 @@ impl ObligationCollector {
     }
 
     /// Records the name and extents of an array, so that a finding about equal extents can refer to the array.
-    fn name_array(&mut self, point: &Point<'_, '_>, array: &Reference, dimensions: &[DimensionBounds]) {
+    fn record_array_name(&mut self, point: &Point<'_, '_>, array: &Reference, dimensions: &[DimensionBounds]) {
         let name = array_name(point, array);
-        if self.found.arrays.iter().all(|named_array| named_array.name != name) {
+        if self.obligations.arrays.iter().all(|named_array| named_array.name != name) {
             let extents = dimensions.iter().map(|dimension| dimension.extent.clone()).collect();
-            let shapes = point.unit.code.resolved.shapes(point.unit.code.tree, point.statement, array);
+            let shapes = point.unit.code.resolved.part_shapes(point.unit.code.tree, point.statement, array);
             let shape = shapes.last().copied().flatten();
             let has_named_bounds = shape.is_some_and(|shape| shape.has_named_bounds);
             let has_zero_capacity = shape.is_some_and(|shape| shape.has_zero_capacity);
-            self.found.arrays.push(NamedArray {
+            self.obligations.arrays.push(NamedArray {
                 name,
                 extents,
                 is_contract: false,
@@ -89,7 +98,7 @@ impl ObligationCollector {
         point: &mut Point<'_, '_>,
         index: &Expression,
         dimension: Option<&DimensionBounds>,
-        site: &About<'_>,
+        site: &SubscriptContext<'_>,
     ) -> Option<Option<Term>> {
         let shape = self.shape(point, index);
         match shape.as_deref() {
@@ -97,7 +106,7 @@ impl ObligationCollector {
                 if let ExpressionKind::ArrayConstructor { values, .. } = &index.kind {
                     for value in values {
                         if point.context().is_scalar(value) {
-                            self.within_bounds(point, value, dimension, site);
+                            self.require_within_bounds(point, value, dimension, site);
                         }
                     }
                 }
@@ -109,34 +118,36 @@ impl ObligationCollector {
             None if point.context().is_scalar(index) => {}
             None => return None,
         }
-        self.within_bounds(point, index, dimension, site);
+        self.require_within_bounds(point, index, dimension, site);
         Some(None)
     }
 
     /// Adds the obligation that a scalar subscript lies within the bounds of its dimension.
-    fn within_bounds(
+    fn require_within_bounds(
         &mut self,
         point: &mut Point<'_, '_>,
         index: &Expression,
         dimension: Option<&DimensionBounds>,
-        site: &About<'_>,
+        site: &SubscriptContext<'_>,
     ) {
         if let Some(dimension @ DimensionBounds { lower, upper, .. }) = dimension
             && point.is_integer(index)
         {
             let value = point.integer(index);
-            let in_bounds = point.unit.store.within(&value, lower, upper.as_ref());
+            let in_bounds = point.unit.store.within_bounds(&value, lower, upper.as_ref());
             if in_bounds == Some(Condition::True) {
                 return;
             }
-            let walks = site.rest.is_some_and(|(dimensions, following)| is_walk(point, &value, dimensions, following));
+            let walks = site
+                .remaining_dimensions
+                .is_some_and(|(dimensions, following)| is_multi_column_walk(point, &value, dimensions, following));
             let subject = site.subject(point, value, dimension, Condition::True);
-            self.require_tolerantly(
+            self.require_with_tolerance(
                 &rules::OUT_OF_BOUNDS,
-                site.item,
+                site.item_span,
                 in_bounds,
                 subject,
-                walks.then_some(Tolerance::Walk),
+                walks.then_some(Tolerance::MultiColumnWalk),
             );
         }
     }
@@ -147,12 +158,12 @@ impl ObligationCollector {
         point: &mut Point<'_, '_>,
         section: &Section,
         dimension: Option<&DimensionBounds>,
-        site: &About<'_>,
+        site: &SubscriptContext<'_>,
     ) -> Option<Term> {
         for bound in [&section.lower, &section.upper, &section.stride].into_iter().flatten() {
             self.shape(point, bound);
         }
-        let stride = section.stride.as_ref().map_or(Some(1), |stride| step_of(point, stride));
+        let stride = section.stride.as_ref().map_or(Some(1), |stride| constant_step(point, stride));
         let is_integer = |bound: &Option<Box<Expression>>| bound.as_ref().is_none_or(|bound| point.is_integer(bound));
         if !is_integer(&section.lower) || !is_integer(&section.upper) {
             return None;
@@ -167,18 +178,19 @@ impl ObligationCollector {
         let first = lower.clone().or_else(|| Some(dimension?.lower.clone()))?;
         let last = upper.or_else(|| dimension?.upper.clone())?;
         let extent = section_extent(&first, &last, stride)?;
-        self.found.operands.push(extent.clone());
+        self.obligations.operand_extents.push(extent.clone());
         if let Some(dimension @ DimensionBounds { lower: lower_bound, upper: upper_bound, .. }) = dimension {
             let is_not_empty =
                 if stride > 0 { Condition::at_most(&first, &last)? } else { Condition::at_most(&last, &first)? };
-            let last_element = if stride.abs() == 1 { Some(last.clone()) } else { last_reached(&first, &last, stride) };
+            let last_element =
+                if stride.abs() == 1 { Some(last.clone()) } else { last_section_index(&first, &last, stride) };
             for (value, needs_check) in [(Some(first.clone()), lower.is_some()), (last_element, true)] {
                 let Some(value) = value.filter(|_| needs_check) else { continue };
-                let in_bounds = point.unit.store.within(&value, lower_bound, upper_bound.as_ref());
+                let in_bounds = point.unit.store.within_bounds(&value, lower_bound, upper_bound.as_ref());
                 let subject = site.subject(point, value, dimension, is_not_empty.clone());
                 let guard = is_not_empty.clone();
-                self.under(guard, |collector| {
-                    collector.require(&rules::SECTION_OUT_OF_BOUNDS, site.item, in_bounds, subject);
+                self.under_condition(guard, |collector| {
+                    collector.require(&rules::SECTION_OUT_OF_BOUNDS, site.item_span, in_bounds, subject);
                 });
             }
         }
@@ -188,7 +200,7 @@ impl ObligationCollector {
 
 /// Returns whether a dimension of an array is declared empty, or with index 0 only (`0:maxnests` with `maxnests = 0`).
 /// A program that is configured like this does not use the array.
-fn is_unused(point: &Point<'_, '_>, array: &Reference, dimensions: &[DimensionBounds]) -> bool {
+fn is_declared_empty(point: &Point<'_, '_>, array: &Reference, dimensions: &[DimensionBounds]) -> bool {
     let is_declared = point.symbol(array).is_some_and(|symbol| {
         let variable = point.unit.code.resolved.symbol(symbol);
         !variable.is_allocatable && !variable.is_pointer && array.parts.len() == 1
@@ -208,17 +220,17 @@ fn may_be_substring(point: &Point<'_, '_>, array: &Reference, list: &ArgumentLis
 }
 
 /// The context of one subscript: its array, its source spans and its dimension.
-struct About<'r> {
+struct SubscriptContext<'r> {
     array: &'r Reference,
-    reference: Span,
-    item: Span,
+    reference_span: Span,
+    item_span: Span,
     dimension: (usize, usize),
     /// The bounds of this dimension and all later ones, and the subscripts that follow. `None` if the bounds are
     /// unknown.
-    rest: Option<(&'r [DimensionBounds], &'r [Argument])>,
+    remaining_dimensions: Option<(&'r [DimensionBounds], &'r [Argument])>,
 }
 
-impl About<'_> {
+impl SubscriptContext<'_> {
     fn subject(
         &self,
         point: &Point<'_, '_>,
@@ -227,7 +239,7 @@ impl About<'_> {
         is_not_empty: Condition,
     ) -> Subject {
         Subject::Subscript(BoundedSubscript {
-            reference: point.text(self.reference),
+            reference: point.text(self.reference_span),
             array: array_name(point, self.array),
             dimension: self.dimension,
             value,
@@ -246,7 +258,7 @@ pub(super) fn array_name(point: &Point<'_, '_>, array: &Reference) -> String {
 }
 
 /// Returns the last index of a section that is not empty.
-fn last_reached(first: &Term, last: &Term, stride: i64) -> Option<Term> {
+fn last_section_index(first: &Term, last: &Term, stride: i64) -> Option<Term> {
     let steps = quotient(&difference(last, first)?, &constant(stride))?;
     sum(first, &steps.checked_mul(stride)?)
 }

@@ -30,14 +30,14 @@ impl ObligationCollector {
         let type_ =
             resolved.type_of(point.unit.code.tree, point.statement, reference).filter(|_| !variable.is_doubtful)?;
         // Old code declares a dummy argument or an overlay with the length 1 to mean any length.
-        let is_open = |&length: &i64| length == 1 && (variable.is_dummy || variable.equivalenced);
+        let is_open = |&length: &i64| length == 1 && (variable.is_dummy || variable.is_equivalenced);
         let length = type_.length.filter(|length| !is_open(length)).map(constant);
         let first = section.lower.as_ref().map_or(constant(1), |lower| point.integer(lower));
         let last = section.upper.as_ref().map(|upper| point.integer(upper)).or_else(|| length.clone())?;
         let is_not_empty = Condition::at_most(&first, &last)?;
-        self.under(is_not_empty.clone(), |collector| {
+        self.under_condition(is_not_empty.clone(), |collector| {
             for (value, upper) in [(first.clone(), None), (last.clone(), length.as_ref())] {
-                let condition = point.unit.store.within(&value, &constant(1), upper);
+                let condition = point.unit.store.within_bounds(&value, &constant(1), upper);
                 let subject = Subject::Subscript(BoundedSubscript {
                     reference: point.text(span),
                     array: array_name(point, reference),

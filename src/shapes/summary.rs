@@ -30,7 +30,7 @@ impl UnitAnalysis<'_> {
         let subprogram = self.context.calls.procedures.subprogram(id)?;
         let last = *unit.code.flow.statements.last()?;
         let mut parts = SummaryParts {
-            result: result_extents(unit, last, subprogram),
+            result_extents: result_extents(unit, last, subprogram),
             shared_changes: shared_changes(unit),
             may_stop: may_stop(unit),
             has_stop: !unit.code.stopping_calls.is_empty()
@@ -40,8 +40,11 @@ impl UnitAnalysis<'_> {
         for (dummy, symbol) in parts.dummies.iter_mut().zip(&unit.code.dummies) {
             dummy.footprint = symbol.and_then(|symbol| footprints.remove(&symbol)).unwrap_or_default();
         }
-        let options =
-            AssumptionOptions { file: self.path, text: &text::obligation_text, includes_possible: self.asked.possible };
+        let options = AssumptionOptions {
+            file: self.path,
+            text: &text::obligation_text,
+            includes_possible: self.request.report_possible,
+        };
         Some(summarise(unit, parts, checked, &options))
     }
 
@@ -49,13 +52,13 @@ impl UnitAnalysis<'_> {
     /// variable that any procedure in the cycle, or any of their callees, changes. It is also assumed to change every
     /// argument that its declarations allow it to change.
     pub(super) fn seed_cycle(&self, cycle: &[UnitId]) {
-        let expected = cycle.iter().filter_map(|&unit| Some((unit, self.expected(unit)?)));
+        let expected = cycle.iter().filter_map(|&unit| Some((unit, self.initial_summary(unit)?)));
         let expected: Vec<(UnitId, ProcedureSummary)> = expected.collect();
         let expect = |changes: &SharedChanges| {
             let summaries = expected.iter().map(|(unit, procedure)| {
                 (*unit, Arc::new(ProcedureSummary { shared_changes: changes.clone(), ..procedure.clone() }))
             });
-            self.known.borrow_mut().extend(summaries);
+            self.summaries.borrow_mut().extend(summaries);
         };
         expect(&SharedChanges::default());
         let mut changes = SharedChanges::default();
@@ -63,7 +66,7 @@ impl UnitAnalysis<'_> {
             changes.add_all(
                 &self
                     .with_unit(unit, |symbolic_unit| shared_changes(symbolic_unit))
-                    .unwrap_or_else(|_| SharedChanges::any()),
+                    .unwrap_or_else(|_| SharedChanges::everything()),
             );
         }
         expect(&changes);
@@ -71,13 +74,13 @@ impl UnitAnalysis<'_> {
 
     /// Returns the initial summary of a procedure in a recursive cycle, built from its declarations. The summary omits
     /// changes to non-local variables.
-    fn expected(&self, id: UnitId) -> Option<ProcedureSummary> {
+    fn initial_summary(&self, id: UnitId) -> Option<ProcedureSummary> {
         let subprogram = self.context.calls.procedures.subprogram(id)?;
         let mut parts = self.with_unit(id, |unit| self.declared_parts(unit, subprogram, may_be_changed)).ok()?;
         for dummy in &mut parts.dummies {
-            (dummy.is_explicit, dummy.dimensions) = (false, None);
+            (dummy.has_explicit_shape, dummy.dimensions) = (false, None);
         }
-        Some(ProcedureSummary::expected(parts))
+        Some(ProcedureSummary::from_interface(parts))
     }
 
     /// Builds the parts of a summary that follow from declarations alone. These parts assume that the procedure may end
@@ -92,7 +95,7 @@ impl UnitAnalysis<'_> {
             name: self.context.tree.names.text(subprogram.name.name).to_owned(),
             file: self.path.to_path_buf(),
             dummies: self.dummies(unit, subprogram, is_changed),
-            result: None,
+            result_extents: None,
             shared_changes: SharedChanges::default(),
             may_stop: true,
             has_stop: true,
@@ -115,7 +118,7 @@ impl UnitAnalysis<'_> {
                     is_changed: true,
                     is_deferred: false,
                     type_: None,
-                    is_explicit: false,
+                    has_explicit_shape: false,
                     dimensions: None,
                     footprint: Footprint::default(),
                 });
@@ -124,7 +127,7 @@ impl UnitAnalysis<'_> {
             let variable = symbol.map(|symbol| resolved.symbol(symbol));
             let key = symbol.map(|symbol| ArrayKey { symbol, components: Vec::new() });
             let has_shape = variable.is_some_and(|variable| variable.shape.is_some());
-            let is_explicit = has_shape && symbol.is_some_and(|symbol| self.declared.has_explicit_shape(symbol));
+            let is_explicit = has_shape && symbol.is_some_and(|symbol| self.declared_arrays.has_explicit_shape(symbol));
             let dimensions = key.and_then(|key| unit.entry_dimensions(&key)).map(|dimensions| dimensions.to_vec());
             let is_changed = symbol.is_none_or(|symbol| is_changed(unit, symbol));
             let type_ = variable.and_then(|variable| variable.type_);
@@ -134,7 +137,7 @@ impl UnitAnalysis<'_> {
                 is_changed,
                 is_deferred: variable.is_none_or(|variable| variable.is_allocatable || variable.is_pointer),
                 type_: type_.filter(|_| !is_structure),
-                is_explicit,
+                has_explicit_shape: is_explicit,
                 dimensions,
                 footprint: Footprint::default(),
             });
@@ -182,27 +185,27 @@ fn shared_changes(unit: &SymbolicUnit<'_>) -> SharedChanges {
         if unit.code.dummies.contains(&Some(symbol)) {
             continue;
         }
-        if variable.use_associated || variable.is_doubtful || variable.in_common || variable.equivalenced {
-            changes.add(unit.code.root(symbol), variable.in_common || variable.equivalenced);
+        if variable.use_associated || variable.is_doubtful || variable.in_common || variable.is_equivalenced {
+            changes.add(unit.code.root(symbol), variable.in_common || variable.is_equivalenced);
         } else {
-            changes.of_host |= unit.code.is_shared(symbol);
+            changes.includes_host |= unit.code.is_shared(symbol);
         }
     }
     for &position in &unit.code.flow.effects.calls {
         changes.add_all(&unit.code.calls(unit.code.flow.statements[position]).shared_changes);
     }
     if unit.code.flow.effects.has_implicit_call() {
-        changes.add_all(&SharedChanges::any());
+        changes.add_all(&SharedChanges::everything());
     }
     // Callers do not see the changes that its internal procedures make to its local variables.
     let host = unit.code.tree.units[unit.code.flow.unit].parent.map(|host| unit.code.tree.units[host].kind);
-    changes.of_host &= host.is_some_and(|host| !matches!(host, UnitKind::Module | UnitKind::Submodule));
+    changes.includes_host &= host.is_some_and(|host| !matches!(host, UnitKind::Module | UnitKind::Submodule));
     changes
 }
 
 /// Returns whether a procedure may end the program.
 fn may_stop(unit: &SymbolicUnit<'_>) -> bool {
-    unit.code.flow.statements.iter().any(|&id| match unit.code.tree.statements[id].kind.executed() {
+    unit.code.flow.statements.iter().any(|&id| match unit.code.tree.statements[id].kind.executed_statement() {
         StatementKind::Stop { .. } | StatementKind::Unparsed(_) | StatementKind::MacroStatement(_) => true,
         StatementKind::Call { .. } => unit.code.calls(id).may_stop(),
         StatementKind::End { .. }

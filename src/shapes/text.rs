@@ -2,7 +2,7 @@
 
 use camfort_diagnostics::counts::capitalised;
 use camfort_diagnostics::{Finding, Location, Mark, Rule};
-use camfort_math::symbolic::{Condition, SymbolicVariable, Term, places_of, substitute, value_of};
+use camfort_math::symbolic::{Condition, SymbolicVariable, Term, collect_variables, evaluate_term, substitute};
 use camfort_solve::conditions::Model;
 use camfort_source::Span;
 
@@ -10,8 +10,8 @@ use super::listed::UndecidedStatement;
 use super::reasons::Mitigation;
 use super::rules;
 use crate::forward::{
-    BoundedSubscript, CheckedStatement, Equality, Instance, Obligation, PlaceOrigin, Subject, SymbolicUnit, Verdict,
-    is_at_least, is_of_callee, truths,
+    BoundedSubscript, CheckedStatement, Equality, Instance, Obligation, Subject, SymbolicUnit, VariableOrigin, Verdict,
+    all_unproved_have_rule, boolean_variables, is_at_least,
 };
 
 /// The maximum number of obligations that one finding lists.
@@ -28,33 +28,37 @@ pub(super) fn finding(
     let obligation = |&(id, number): &(_, usize)| {
         statements.iter().find(|candidate| candidate.statement == id)?.obligations.get(number)
     };
-    let earlier: Vec<&Obligation> = checked.earlier.iter().filter_map(obligation).collect();
+    let earlier: Vec<&Obligation> = checked.earlier_obligations.iter().filter_map(obligation).collect();
     match &checked.verdict {
         Verdict::Holds | Verdict::Unreachable | Verdict::Undecided(_) => None,
-        Verdict::Fails(number, instance) => Some(failing(unit, checked, *number, instance.as_ref())),
-        Verdict::Contradicts(with_earlier) => Some(contradiction(unit, checked, *with_earlier, &earlier)),
-        Verdict::OnlyIf(equality) => Some(only_if(unit, checked, equality, &earlier)),
+        Verdict::Fails(number, instance) => Some(failure_finding(unit, checked, *number, instance.as_ref())),
+        Verdict::Contradicts(with_earlier) => Some(contradiction_finding(unit, checked, *with_earlier, &earlier)),
+        Verdict::OnlyIf(equality) => Some(equality_finding(unit, checked, equality, &earlier)),
         Verdict::Assumed => {
             let (number, model) = checked.counterexample.as_ref().filter(|_| is_outermost)?;
-            Some(may_fail(unit, checked, *number, model))
+            Some(possible_failure_finding(unit, checked, *number, model))
         }
     }
 }
 
 /// Describes a statement whose verdict is undecided.
-pub(super) fn undecided(unit: &SymbolicUnit<'_>, checked: &CheckedStatement) -> Option<UndecidedStatement> {
+pub(super) fn undecided_statement(unit: &SymbolicUnit<'_>, checked: &CheckedStatement) -> Option<UndecidedStatement> {
     let Verdict::Undecided(gap) = checked.verdict else { return None };
-    let open = checked.open.iter().map(|&number| &checked.obligations[number]);
+    let open = checked.unproved.iter().map(|&number| &checked.obligations[number]);
     Some(UndecidedStatement {
         line: line_of(unit, unit.code.tree.statements[checked.statement].span),
         obligations: open.map(|obligation| (obligation.rule, obligation_text(unit, obligation))).collect(),
-        why: gap.text(&unit.store.places),
+        reason: gap.text(&unit.store.variables),
     })
 }
 
 /// Returns the findings for a statement's anomalies (code that is suspicious but need not fail), at most one per rule.
 /// If `has_error` is set, the statement already has an error, and no further finding about array bounds is returned.
-pub(super) fn anomalies(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement, has_error: bool) -> Vec<Finding> {
+pub(super) fn anomaly_findings(
+    unit: &mut SymbolicUnit<'_>,
+    checked: &CheckedStatement,
+    has_error: bool,
+) -> Vec<Finding> {
     let has_rule = |rule: &Rule| checked.anomalies.iter().any(|anomaly| anomaly.rule == rule);
     let mut findings: Vec<Finding> = Vec::new();
     for anomaly in &checked.anomalies {
@@ -66,13 +70,13 @@ pub(super) fn anomalies(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement,
         }
         let mut finding = Finding::new(anomaly.rule, location(unit, checked), anomaly.message.clone());
         if let Some(mitigation) = anomaly.mitigation.clone() {
-            finding.lower(mitigation);
+            finding.lower_severity(mitigation);
         }
-        anomaly.subjects.iter().for_each(|subject| finding.concerns(subject));
+        anomaly.subjects.iter().for_each(|subject| finding.add_subject(subject));
         finding.marks.push(mark(&unit.code.tree.source.texts, anomaly.span, "here"));
         let array = anomaly.subjects.first().map(String::as_str);
-        for source in unit.fact_sources(std::slice::from_ref(&anomaly.meant), array.as_slice()) {
-            finding.remark(source);
+        for source in unit.fact_sources(std::slice::from_ref(&anomaly.harmless_if), array.as_slice()) {
+            finding.add_remark(source);
         }
         findings.push(finding);
     }
@@ -88,9 +92,9 @@ fn mark(texts: &camfort_source::SourceTexts, span: Span, label: &str) -> Mark {
 }
 
 /// Records the obligation that fails in a finding.
-fn blame(unit: &SymbolicUnit<'_>, obligation: &Obligation, finding: &mut Finding) {
+fn record_failed_obligation(unit: &SymbolicUnit<'_>, obligation: &Obligation, finding: &mut Finding) {
     finding.marks.push(mark(&unit.code.tree.source.texts, obligation.span, "fails here"));
-    obligation.subject.quoted().into_iter().for_each(|code| finding.concerns(code));
+    obligation.subject.quoted_code().into_iter().for_each(|code| finding.add_subject(code));
 }
 
 /// Returns the line of a statement.
@@ -98,23 +102,23 @@ pub(super) fn line_of(unit: &SymbolicUnit<'_>, span: Span) -> u32 {
     unit.code.tree.source.texts.locate(span).1.line
 }
 
-fn failing(
+fn failure_finding(
     unit: &mut SymbolicUnit<'_>,
     checked: &CheckedStatement,
     number: usize,
     instance: Option<&Instance>,
 ) -> Finding {
     let obligation = &checked.obligations[number];
-    let mut message = described(unit, obligation, instance);
+    let mut message = failure_message(unit, obligation, instance);
     if let Some(name) = ambiguous_name(unit, obligation, instance) {
         message += &format!(" (with two different values of '{name}')");
     }
     let mut finding = Finding::new(obligation.rule, location(unit, checked), message);
-    blame(unit, obligation, &mut finding);
+    record_failed_obligation(unit, obligation, &mut finding);
     if let Some(instance) = instance {
-        iteration_notes(unit, instance, obligation, &mut finding);
+        add_iteration_notes(unit, instance, obligation, &mut finding);
     }
-    known_values(unit, checked, obligation, instance, &mut finding);
+    add_known_values(unit, checked, obligation, instance, &mut finding);
     finding
 }
 
@@ -125,15 +129,15 @@ fn ambiguous_name(unit: &SymbolicUnit<'_>, obligation: &Obligation, instance: Op
         .subject
         .terms()
         .into_iter()
-        .for_each(|term| places_of(&in_iteration(unit, term, instance), &mut variables));
-    let name = |variable: &SymbolicVariable| &unit.store.places.info(*variable).text;
+        .for_each(|term| collect_variables(&in_iteration(unit, term, instance), &mut variables));
+    let name = |variable: &SymbolicVariable| &unit.store.variables.info(*variable).text;
     let ambiguous =
         variables.iter().find(|&left| variables.iter().any(|right| right != left && name(right) == name(left)))?;
     Some(name(ambiguous).to_string())
 }
 
 /// Adds to a finding the values that the variables in a failing obligation must have when the statement fails.
-fn known_values(
+fn add_known_values(
     unit: &mut SymbolicUnit<'_>,
     checked: &CheckedStatement,
     obligation: &Obligation,
@@ -141,23 +145,23 @@ fn known_values(
     finding: &mut Finding,
 ) {
     let path_condition = match instance {
-        Some(instance) => instance.reached.clone(),
-        None => Condition::all([checked.reached.clone(), obligation.guard.clone()]),
+        Some(instance) => instance.path_condition.clone(),
+        None => Condition::all([checked.path_condition.clone(), obligation.guard.clone()]),
     };
     for term in obligation.subject.terms() {
         let term = in_iteration(unit, term, instance);
         if term.as_constant().is_none()
-            && let Some(value) = unit.checker().only_value(&path_condition, &term)
+            && let Some(value) = unit.checker().unique_value(&path_condition, &term)
         {
-            finding.remark(format!("{} is {value} here", unit.store.places.text(&term)));
+            finding.add_remark(format!("{} is {value} here", unit.store.variables.text(&term)));
         }
     }
 }
 
 /// Returns the message for a failing obligation. If `instance` identifies the failing loop iteration, the message
 /// describes that iteration.
-fn described(unit: &SymbolicUnit<'_>, obligation: &Obligation, instance: Option<&Instance>) -> String {
-    let variables = &unit.store.places;
+fn failure_message(unit: &SymbolicUnit<'_>, obligation: &Obligation, instance: Option<&Instance>) -> String {
+    let variables = &unit.store.variables;
     let iteration_clause = instance.map_or(String::new(), |instance| iteration_text(unit, instance));
     match &obligation.subject {
         Subject::Subscript(subscript) if obligation.rule == &rules::SUBSTRING_OUT_OF_BOUNDS => {
@@ -176,7 +180,7 @@ fn described(unit: &SymbolicUnit<'_>, obligation: &Obligation, instance: Option<
                 subscript.array,
                 subscript.dimension.0,
                 variables.text(&value),
-                violated_bounds(unit, subscript, &value)
+                violated_bounds_text(unit, subscript, &value)
             )
         }
         Subject::Shapes { left, right, dimension } => format!(
@@ -186,7 +190,7 @@ fn described(unit: &SymbolicUnit<'_>, obligation: &Obligation, instance: Option<
             variables.text(&in_iteration(unit, &left.1, instance)),
             variables.text(&in_iteration(unit, &right.1, instance))
         ),
-        Subject::Sizes { there: available, needed: required } => format!(
+        Subject::Sizes { available, required } => format!(
             "{}{iteration_clause}, but {}",
             capitalised(&available.text(&variables.text(&in_iteration(unit, &available.number, instance)))),
             required.text(&variables.text(&in_iteration(unit, &required.number, instance)))
@@ -205,8 +209,8 @@ fn described(unit: &SymbolicUnit<'_>, obligation: &Obligation, instance: Option<
 
 /// Describes the bounds that a subscript violates. A value such as `m` looks valid beside the bounds `1:m`, and fails
 /// only for the sizes with which the statement is reached. The text then names the violated bound.
-fn violated_bounds(unit: &SymbolicUnit<'_>, subscript: &BoundedSubscript, value: &Term) -> String {
-    let variables = &unit.store.places;
+fn violated_bounds_text(unit: &SymbolicUnit<'_>, subscript: &BoundedSubscript, value: &Term) -> String {
+    let variables = &unit.store.variables;
     match &subscript.upper {
         Some(upper) if is_at_least(upper, value) && !is_at_least(&subscript.lower, value) => {
             format!("which is below the lower bound {} here", variables.text(&subscript.lower))
@@ -219,8 +223,8 @@ fn violated_bounds(unit: &SymbolicUnit<'_>, subscript: &BoundedSubscript, value:
 }
 
 fn bounds_text(unit: &SymbolicUnit<'_>, subscript: &BoundedSubscript) -> String {
-    let upper = subscript.upper.as_ref().map_or("*".to_owned(), |upper| unit.store.places.text(upper));
-    format!("{}:{upper}", unit.store.places.text(&subscript.lower))
+    let upper = subscript.upper.as_ref().map_or("*".to_owned(), |upper| unit.store.variables.text(upper));
+    format!("{}:{upper}", unit.store.variables.text(&subscript.lower))
 }
 
 /// Replaces each loop counter in a term by its value in the failing iteration, which `instance` identifies.
@@ -228,8 +232,10 @@ fn in_iteration(unit: &SymbolicUnit<'_>, term: &Term, instance: Option<&Instance
     let Some(instance) = instance else { return term.clone() };
     let replace = |variable: SymbolicVariable| {
         instance.iterations.iter().find_map(|iteration| {
-            let index =
-                unit.store.regions[iteration.region].counters.iter().position(|counter| counter.place == variable)?;
+            let index = unit.store.regions[iteration.region]
+                .counters
+                .iter()
+                .position(|counter| counter.variable == variable)?;
             iteration.value(&unit.store.regions, index)
         })
     };
@@ -242,42 +248,42 @@ fn iteration_text(unit: &SymbolicUnit<'_>, instance: &Instance) -> String {
     for iteration in &instance.iterations {
         for counter in &unit.store.regions[iteration.region].counters {
             let value = in_iteration(unit, &counter.value, Some(instance));
-            parts.push(format!("{} = {}", counter.name, unit.store.places.text(&value)));
+            parts.push(format!("{} = {}", counter.name, unit.store.variables.text(&value)));
         }
     }
     if parts.is_empty() { String::new() } else { format!(" at {}", parts.join(", ")) }
 }
 
 /// Adds a note with the range of each loop in which the failing iteration occurs.
-fn iteration_notes(unit: &SymbolicUnit<'_>, instance: &Instance, obligation: &Obligation, finding: &mut Finding) {
+fn add_iteration_notes(unit: &SymbolicUnit<'_>, instance: &Instance, obligation: &Obligation, finding: &mut Finding) {
     for iteration in &instance.iterations {
         let region = &unit.store.regions[iteration.region];
-        let Some(id) = region.of_loop.filter(|_| iteration.shift == 0) else { continue };
+        let Some(id) = region.do_loop.filter(|_| iteration.shift == 0) else { continue };
         let line = line_of(unit, unit.code.tree.statements[unit.code.flow.loops.loops[id].header].span);
         for (index, counter) in region.counters.iter().enumerate() {
             let is_last = iteration.is_last(index);
-            let bound = unit.store.places.text(if is_last { &counter.upper } else { &counter.lower });
+            let bound = unit.store.variables.text(if is_last { &counter.upper } else { &counter.lower });
             let verb = if is_last { "ends" } else { "begins" };
-            finding.remark(format!("the loop over '{}' {verb} at {bound} (line {line})", counter.name));
+            finding.add_remark(format!("the loop over '{}' {verb} at {bound} (line {line})", counter.name));
             if let Subject::Subscript(subscript) = &obligation.subject
-                && let Some(hint) = hint(unit, subscript, counter, is_last, instance)
+                && let Some(hint) = fix_hint(unit, subscript, counter, is_last, instance)
             {
-                finding.remark(hint);
+                finding.add_remark(hint);
             }
         }
     }
 }
 
 /// Suggests a single change that would fix the failure: a different start or end of a loop, or a wider array bound.
-fn hint(
+fn fix_hint(
     unit: &SymbolicUnit<'_>,
     subscript: &BoundedSubscript,
     counter: &crate::forward::Counter,
     is_last: bool,
     instance: &Instance,
 ) -> Option<String> {
-    let slope = subscript.value.coefficient(&camfort_math::symbolic::Atom::SymbolicVariable(counter.place));
-    if slope.abs() != 1 || counter.value != camfort_math::symbolic::place_term(counter.place) {
+    let slope = subscript.value.coefficient(&camfort_math::symbolic::Atom::SymbolicVariable(counter.variable));
+    if slope.abs() != 1 || counter.value != camfort_math::symbolic::variable_term(counter.variable) {
         return None;
     }
     let value = in_iteration(unit, &subscript.value, Some(instance));
@@ -291,8 +297,8 @@ fn hint(
     let suggested_end = end.checked_add_constant(excess.checked_mul(forward)?)?;
     let word = if is_last { "to" } else { "from" };
     let side = if below.is_some() { "lower" } else { "upper" };
-    let wider = unit.store.places.text(&value);
-    let suggested_end = unit.store.places.text(&suggested_end);
+    let wider = unit.store.variables.text(&value);
+    let suggested_end = unit.store.variables.text(&suggested_end);
     Some(format!("to stay within the bounds, run the loop {word} {suggested_end}, or make the {side} bound {wider}"))
 }
 
@@ -312,18 +318,18 @@ fn list_requirements(
     }
     finding.marks.dedup();
     let mut texts: Vec<String> = Vec::new();
-    for text in checked.open.iter().map(|&number| obligation_text(unit, &checked.obligations[number])) {
+    for text in checked.unproved.iter().map(|&number| obligation_text(unit, &checked.obligations[number])) {
         if !texts.contains(&text) {
             texts.push(text);
         }
     }
-    texts.iter().take(MAX_REQUIREMENTS).for_each(|text| finding.remark(format!("in this statement, {text}")));
+    texts.iter().take(MAX_REQUIREMENTS).for_each(|text| finding.add_remark(format!("in this statement, {text}")));
     if texts.len() > MAX_REQUIREMENTS {
-        finding.remark(format!("and {} more", texts.len() - MAX_REQUIREMENTS));
+        finding.add_remark(format!("and {} more", texts.len() - MAX_REQUIREMENTS));
     }
 }
 
-fn contradiction(
+fn contradiction_finding(
     unit: &SymbolicUnit<'_>,
     checked: &CheckedStatement,
     with_earlier: bool,
@@ -334,15 +340,15 @@ fn contradiction(
         false => "The array sizes that this statement requires contradict each other",
     };
     let mut finding = Finding::new(&rules::CONTRADICTORY_SIZES, location(unit, checked), message);
-    let quoted = checked.open.iter().flat_map(|&number| checked.obligations[number].subject.quoted());
-    quoted.for_each(|code| finding.concerns(code));
+    let quoted = checked.unproved.iter().flat_map(|&number| checked.obligations[number].subject.quoted_code());
+    quoted.for_each(|code| finding.add_subject(code));
     list_requirements(unit, checked, earlier, &mut finding);
     finding
 }
 
 /// Formats a proof obligation as a clause for use in a message.
 pub(super) fn obligation_text(unit: &SymbolicUnit<'_>, obligation: &Obligation) -> String {
-    let variables = &unit.store.places;
+    let variables = &unit.store.variables;
     match &obligation.subject {
         Subject::Subscript(subscript) => {
             format!(
@@ -359,7 +365,7 @@ pub(super) fn obligation_text(unit: &SymbolicUnit<'_>, obligation: &Obligation) 
                 left.0, right.0
             )
         }
-        Subject::Sizes { there: available, needed: required } => {
+        Subject::Sizes { available, required } => {
             format!(
                 "{}, and {}",
                 available.text(&variables.text(&available.number)),
@@ -370,15 +376,15 @@ pub(super) fn obligation_text(unit: &SymbolicUnit<'_>, obligation: &Obligation) 
     }
 }
 
-fn only_if(
+fn equality_finding(
     unit: &SymbolicUnit<'_>,
     checked: &CheckedStatement,
     equality: &Equality,
     earlier: &[&Obligation],
 ) -> Finding {
-    let variables = &unit.store.places;
+    let variables = &unit.store.variables;
     let Equality { array, left, right, slack } = equality;
-    let concerns_callee = is_of_callee(checked, &rules::CALL_BREAKS_ASSUMPTION);
+    let concerns_callee = all_unproved_have_rule(checked, &rules::CALL_BREAKS_ASSUMPTION);
     let left_extent = variables.extent_text(&left.1);
     let (rule, condition) = match right {
         Some(right) => {
@@ -402,39 +408,47 @@ fn only_if(
     let mut finding =
         Finding::new(rule, location(unit, checked), format!("The {noun} is correct only if the {condition}"));
     if let Some(other_array) =
-        earlier.iter().flat_map(|obligation| obligation.subject.quoted()).find(|name| name != array)
+        earlier.iter().flat_map(|obligation| obligation.subject.quoted_code()).find(|name| name != array)
     {
         finding.message =
             format!("An earlier use of '{other_array}' and this {noun} are both correct only for special sizes");
-        finding.remark(format!("both are correct only if the {condition}"));
+        finding.add_remark(format!("both are correct only if the {condition}"));
     }
-    finding.concerns(array);
+    finding.add_subject(array);
     if concerns_callee {
-        finding.lower(Mitigation::ValidForSomeExtents);
+        finding.lower_severity(Mitigation::ValidForSomeExtents);
     }
     list_requirements(unit, checked, earlier, &mut finding);
     finding
 }
 
-fn may_fail(unit: &SymbolicUnit<'_>, checked: &CheckedStatement, number: usize, model: &Model) -> Finding {
+fn possible_failure_finding(
+    unit: &SymbolicUnit<'_>,
+    checked: &CheckedStatement,
+    number: usize,
+    model: &Model,
+) -> Finding {
     let obligation = &checked.obligations[number];
     let value = |variable: SymbolicVariable| model.get(&variable).copied().unwrap_or(0);
     let mut values: Vec<String> = Vec::new();
     let mut variables = Vec::new();
-    checked.reached.places(&mut variables);
-    obligation.guard.places(&mut variables);
-    obligation.condition.places(&mut variables);
+    checked.path_condition.collect_variables(&mut variables);
+    obligation.guard.collect_variables(&mut variables);
+    obligation.condition.collect_variables(&mut variables);
     variables.sort_unstable();
     variables.dedup();
-    let mut truths: Vec<SymbolicVariable> = truths(&checked.reached);
+    let mut truths: Vec<SymbolicVariable> = boolean_variables(&checked.path_condition);
     truths.extend(
-        variables.iter().filter(|&&variable| matches!(unit.store.places.info(variable).origin, PlaceOrigin::Data(_))),
+        variables
+            .iter()
+            .filter(|&&variable| matches!(unit.store.variables.info(variable).origin, VariableOrigin::Data(_))),
     );
     for variable in variables.into_iter().filter(|variable| !truths.contains(variable)) {
-        values.push(format!("{} = {}", unit.store.places.info(variable).text, value(variable)));
+        values.push(format!("{} = {}", unit.store.variables.info(variable).text, value(variable)));
     }
-    let number_of =
-        |term: &Term| value_of(term, &value).map_or_else(|| unit.store.places.text(term), |value| value.to_string());
+    let number_of = |term: &Term| {
+        evaluate_term(term, &value).map_or_else(|| unit.store.variables.text(term), |value| value.to_string())
+    };
     let description = match &obligation.subject {
         Subject::Subscript(subscript) => {
             let upper = subscript.upper.as_ref().map_or("*".to_owned(), &number_of);
@@ -451,7 +465,7 @@ fn may_fail(unit: &SymbolicUnit<'_>, checked: &CheckedStatement, number: usize, 
                 left.0, right.0
             )
         }
-        Subject::Sizes { there: available, needed: required } => {
+        Subject::Sizes { available, required } => {
             format!(
                 "{}, but {}",
                 available.text(&number_of(&available.number)),
@@ -466,6 +480,6 @@ fn may_fail(unit: &SymbolicUnit<'_>, checked: &CheckedStatement, number: usize, 
         location(unit, checked),
         format!("The statement may fail{values_clause}: {description}"),
     );
-    blame(unit, obligation, &mut finding);
+    record_failed_obligation(unit, obligation, &mut finding);
     finding
 }

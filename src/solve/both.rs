@@ -1,6 +1,6 @@
 //! A solver that runs both Z3 and the native procedure, and checks that they agree.
 
-use camfort_math::region::{IntegerSet, Unf};
+use camfort_math::region::{IntegerSet, UnionNormalForm};
 
 use super::{Answer, Native, Solver, Z3};
 
@@ -12,14 +12,14 @@ pub struct Both {
 }
 
 impl Solver for Both {
-    fn difference(&mut self, left: &Unf<IntegerSet>, right: &Unf<IntegerSet>) -> Answer {
-        agreed(self.z3.difference(left, right), self.native.difference(left, right))
+    fn difference(&mut self, left: &UnionNormalForm<IntegerSet>, right: &UnionNormalForm<IntegerSet>) -> Answer {
+        agreed_answer(self.z3.difference(left, right), self.native.difference(left, right))
     }
 }
 
 /// Returns the answer on which Z3 and the native procedure agree, or `Unknown` if they disagree or either gives up.
 /// Witnesses need no comparison, because the Z3 solver reports the witness that the native procedure finds.
-fn agreed(z3_answer: Answer, native_answer: Answer) -> Answer {
+fn agreed_answer(z3_answer: Answer, native_answer: Answer) -> Answer {
     match (z3_answer, native_answer) {
         (Answer::Unknown(reason), _) | (_, Answer::Unknown(reason)) => Answer::Unknown(reason),
         (Answer::Empty, Answer::Empty) => Answer::Empty,
@@ -38,11 +38,11 @@ mod tests {
     fn both_solvers_must_agree() {
         let (empty, witness) = (Answer::Empty, Answer::Witness(vec![1]));
         let unknown = Answer::Unknown("limit".to_owned());
-        assert_eq!(agreed(empty.clone(), empty.clone()), empty);
-        assert_eq!(agreed(witness.clone(), Answer::Witness(vec![2])), witness);
-        assert_eq!(agreed(unknown.clone(), empty.clone()), unknown);
-        assert_eq!(agreed(witness.clone(), unknown.clone()), unknown);
-        assert!(matches!(agreed(witness.clone(), empty.clone()), Answer::Unknown(_)));
-        assert!(matches!(agreed(empty, witness), Answer::Unknown(_)));
+        assert_eq!(agreed_answer(empty.clone(), empty.clone()), empty);
+        assert_eq!(agreed_answer(witness.clone(), Answer::Witness(vec![2])), witness);
+        assert_eq!(agreed_answer(unknown.clone(), empty.clone()), unknown);
+        assert_eq!(agreed_answer(witness.clone(), unknown.clone()), unknown);
+        assert!(matches!(agreed_answer(witness.clone(), empty.clone()), Answer::Unknown(_)));
+        assert!(matches!(agreed_answer(empty, witness), Answer::Unknown(_)));
     }
 }

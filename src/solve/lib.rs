@@ -7,7 +7,7 @@
 //! There are two independent procedures. [`Z3`] searches for a model of a quantifier-free linear formula with one
 //! integer per dimension (paper, section 6.2.1). [`Native`] subtracts boxes, which are products of one integer set per
 //! dimension. They must always agree: the tests compare both with brute force, and [`Both`] compares them with each
-//! other. [`Memo`] caches the answers, because a code base has few distinct queries.
+//! other. [`AnswerCache`] caches the answers, because a code base has few distinct queries.
 //!
 //! Entry point: [`compare`], or [`Solver::difference`] for one direction. Results: [`Comparison`], [`Answer`].
 //! [`conditions`] decides the satisfiability of conditions over symbolic integers.
@@ -23,7 +23,7 @@ mod z3;
 
 pub use self::z3::Z3;
 pub use both::Both;
-pub use memo::{CachingSolver, Memo};
+pub use memo::{AnswerCache, CachingSolver};
 pub use native::Native;
 pub use solver::{Answer, Comparison, Solver, compare};
 

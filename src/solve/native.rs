@@ -1,20 +1,20 @@
 //! The native decision procedure for sets of offsets. Each set is a union of *boxes*: products of one integer set per
 //! dimension. To compute `left - right`, it subtracts the boxes of `right` from each box of `left`.
 
-use camfort_math::region::{Budget, Component, Exhausted, IntegerSet, Unf};
+use camfort_math::region::{Budget, BudgetExhausted, Component, IntegerSet, UnionNormalForm};
 
 use super::solver::{Answer, Solver, ranks_differ, towards_zero};
 
 /// A solver that subtracts boxes (products of one integer set per dimension), with a step limit.
 #[derive(Clone, Debug)]
 pub struct Native {
-    steps: u64,
+    max_steps: u64,
 }
 
 impl Native {
     /// Creates a solver that gives up after `steps` comparisons of two boxes.
     pub fn new(steps: u64) -> Self {
-        Native { steps }
+        Native { max_steps: steps }
     }
 }
 
@@ -27,20 +27,22 @@ impl Default for Native {
 }
 
 impl Solver for Native {
-    fn difference(&mut self, left: &Unf<IntegerSet>, right: &Unf<IntegerSet>) -> Answer {
+    fn difference(&mut self, left: &UnionNormalForm<IntegerSet>, right: &UnionNormalForm<IntegerSet>) -> Answer {
         if left.rank() != right.rank() {
             return ranks_differ();
         }
-        match left.uncovered(right, &mut Budget::new(self.steps)) {
+        match left.find_uncovered(right, &mut Budget::new(self.max_steps)) {
             Ok(None) => Answer::Empty,
             Ok(Some(part)) => {
                 let nearest = |component: &Component<IntegerSet>| match component {
                     Component::Within(set) => set.nearest_to_zero(),
-                    Component::Every => 0,
+                    Component::Unconstrained => 0,
                 };
                 Answer::Witness(towards_zero(part.components.iter().map(nearest).collect(), left, right))
             }
-            Err(Exhausted) => Answer::Unknown("the sets of offsets are too irregular for the native solver".to_owned()),
+            Err(BudgetExhausted) => {
+                Answer::Unknown("the sets of offsets are too irregular for the native solver".to_owned())
+            }
         }
     }
 }

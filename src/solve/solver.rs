@@ -1,6 +1,6 @@
 //! The interface of a solver, and the behaviour that all solvers share.
 
-use camfort_math::region::{Budget, Component, IntegerSet, Unf};
+use camfort_math::region::{Budget, Component, IntegerSet, UnionNormalForm};
 
 /// A solver's answer about the difference of two sets.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -29,17 +29,21 @@ pub enum Comparison {
 /// A procedure that decides whether one set of offset vectors is a subset of another.
 pub trait Solver {
     /// Decides whether `left` has elements that are not in `right`. Sets of different rank cannot be compared.
-    fn difference(&mut self, left: &Unf<IntegerSet>, right: &Unf<IntegerSet>) -> Answer;
+    fn difference(&mut self, left: &UnionNormalForm<IntegerSet>, right: &UnionNormalForm<IntegerSet>) -> Answer;
 }
 
 impl Solver for Box<dyn Solver> {
-    fn difference(&mut self, left: &Unf<IntegerSet>, right: &Unf<IntegerSet>) -> Answer {
+    fn difference(&mut self, left: &UnionNormalForm<IntegerSet>, right: &UnionNormalForm<IntegerSet>) -> Answer {
         self.as_mut().difference(left, right)
     }
 }
 
 /// Compares two sets for equality. If they differ, finds a witness: a vector that is in only one of the sets.
-pub fn compare(solver: &mut dyn Solver, left: &Unf<IntegerSet>, right: &Unf<IntegerSet>) -> Comparison {
+pub fn compare(
+    solver: &mut dyn Solver,
+    left: &UnionNormalForm<IntegerSet>,
+    right: &UnionNormalForm<IntegerSet>,
+) -> Comparison {
     match solver.difference(left, right) {
         Answer::Witness(point) => return Comparison::OnlyLeft(point),
         Answer::Unknown(reason) => return Comparison::Undecided(reason),
@@ -63,7 +67,11 @@ const MAX_TESTS: u64 = 2_000_000;
 
 /// Simplifies a witness, a vector in `left` but not in `right`, by moving each component as near to zero as `MAX_TESTS`
 /// allows. If the components depend on each other, the result depends on the initial witness.
-pub(super) fn towards_zero(mut witness: Vec<i64>, left: &Unf<IntegerSet>, right: &Unf<IntegerSet>) -> Vec<i64> {
+pub(super) fn towards_zero(
+    mut witness: Vec<i64>,
+    left: &UnionNormalForm<IntegerSet>,
+    right: &UnionNormalForm<IntegerSet>,
+) -> Vec<i64> {
     let mut tests = Budget::new(MAX_TESTS);
     let cost_of_test = left.schemes().len() + right.schemes().len();
     for dimension in 0..witness.len() {
@@ -71,7 +79,7 @@ pub(super) fn towards_zero(mut witness: Vec<i64>, left: &Unf<IntegerSet>, right:
         let components = left.schemes().iter().chain(right.schemes()).map(|scheme| &scheme.components[dimension]);
         let ranges = components.filter_map(|component| match component {
             Component::Within(set) => Some(set.ranges()),
-            Component::Every => None,
+            Component::Unconstrained => None,
         });
         let boundary_values =
             |&(first, last): &(i64, i64)| [first.saturating_sub(1), first, last, last.saturating_add(1)];
@@ -84,7 +92,7 @@ pub(super) fn towards_zero(mut witness: Vec<i64>, left: &Unf<IntegerSet>, right:
                 return witness;
             }
             witness[dimension] = value;
-            if left.holds(&witness) && !right.holds(&witness) {
+            if left.contains(&witness) && !right.contains(&witness) {
                 break;
             }
             witness[dimension] = original_value;

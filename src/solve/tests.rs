@@ -5,7 +5,9 @@ mod timeout;
 
 use ::z3::ast::{Bool, Int};
 use ::z3::{SatResult, Solver as Z3Solver};
-use camfort_math::region::{Component, DecodedIndex, Direction, IntegerSet, Interval, Scheme, SubscriptScheme, Unf};
+use camfort_math::region::{
+    Component, DecodedIndex, Direction, IntegerSet, Interval, Scheme, SubscriptScheme, UnionNormalForm,
+};
 use proptest::prelude::*;
 
 use crate::solver::towards_zero;
@@ -43,17 +45,17 @@ fn a_resource_limit_gives_unknown() {
             if index == dimension || index == other_dimension {
                 Component::Within(IntegerSet::single(value))
             } else {
-                Component::Every
+                Component::Unconstrained
             }
         };
         Scheme::new((0..pigeons).map(component).collect())
     };
     let hole = IntegerSet::from_ranges([(0, pigeons as i64 - 2)]).expect("not empty");
-    let left = Unf::new(pigeons, [Scheme::new(vec![Component::Within(hole); pigeons])]);
+    let left = UnionNormalForm::new(pigeons, [Scheme::new(vec![Component::Within(hole); pigeons])]);
     let pairs = (0..pigeons).flat_map(|first| {
         (0..first).flat_map(move |two| (0..pigeons as i64 - 1).map(move |value| (first, two, value)))
     });
-    let right = Unf::new(pigeons, pairs.map(|(first, two, value)| points(first, two, value)));
+    let right = UnionNormalForm::new(pigeons, pairs.map(|(first, two, value)| points(first, two, value)));
     assert!(matches!(Z3::new(100_000).difference(&left, &right), Answer::Unknown(_)));
     assert!(matches!(Native::new(100_000).difference(&left, &right), Answer::Unknown(_)));
 }
@@ -63,65 +65,72 @@ fn a_witness_is_moved_within_a_budget() {
     let _limit = timeout::time_limit();
     // There are too many ranges to try all their ends, but the result must still be a witness.
     let ranges = (0..60_000).map(|index| (4 * index, 4 * index + 1));
-    let left = Unf::new(
+    let left = UnionNormalForm::new(
         1,
         [Scheme::new(vec![Component::Within(IntegerSet::from_ranges([(7, 9_000_000)]).expect("not empty"))])],
     );
     let parts =
         ranges.map(|range| Scheme::new(vec![Component::Within(IntegerSet::from_ranges([range]).expect("not empty"))]));
-    let right = Unf::new(1, parts);
+    let right = UnionNormalForm::new(1, parts);
     let witness = towards_zero(vec![9_000_000], &left, &right);
-    assert!(left.holds(&witness) && !right.holds(&witness));
+    assert!(left.contains(&witness) && !right.contains(&witness));
 }
 
 #[test]
 fn sets_of_different_rank_are_not_compared() {
-    let (line, plane) = (Unf::every(1), Unf::every(2));
+    let (line, plane) = (UnionNormalForm::unconstrained(1), UnionNormalForm::unconstrained(2));
     assert!(matches!(Native::default().difference(&line, &plane), Answer::Unknown(_)));
     assert!(matches!(Z3::default().difference(&line, &plane), Answer::Unknown(_)));
     assert!(matches!(compare(&mut Native::default(), &line, &plane), Comparison::Undecided(_)));
 }
 
-fn centered(depth: i64) -> Unf<IntegerSet> {
+fn centered(depth: i64) -> UnionNormalForm<IntegerSet> {
     let interval = Interval::new(-depth, depth, true).expect("valid");
-    Unf::new(1, [Scheme::new(vec![Component::Within(interval)])]).to_index()
+    UnionNormalForm::new(1, [Scheme::new(vec![Component::Within(interval)])]).to_index()
 }
 
-fn reads(offsets: &[i64]) -> Unf<IntegerSet> {
-    Unf::new(1, offsets.iter().map(|offset| SubscriptScheme::new(vec![Component::Within(*offset)]))).to_index()
+fn reads(offsets: &[i64]) -> UnionNormalForm<IntegerSet> {
+    UnionNormalForm::new(1, offsets.iter().map(|offset| SubscriptScheme::new(vec![Component::Within(*offset)])))
+        .to_index()
 }
 
 #[test]
 fn comparison_says_which_side_has_more() {
-    let memo = Memo::default();
+    let memo = AnswerCache::default();
     for solver in [
         &mut Native::default() as &mut dyn Solver,
         &mut Z3::default(),
         &mut Both::default(),
-        &mut memo.before(Z3::default()),
+        &mut memo.wrap(Z3::default()),
     ] {
         assert_eq!(compare(solver, &reads(&[-1, 1, 0]), &centered(1)), Comparison::Same);
         assert_eq!(compare(solver, &reads(&[-1, 0]), &centered(1)), Comparison::OnlyRight(vec![1]));
         assert_eq!(compare(solver, &reads(&[-2, 0]), &centered(1)), Comparison::OnlyLeft(vec![-2]));
-        assert_eq!(compare(solver, &Unf::every(1), &centered(700)), Comparison::OnlyLeft(vec![701]));
-        assert_eq!(compare(solver, &Unf::empty(1), &Unf::empty(1)), Comparison::Same);
-        assert_eq!(compare(solver, &Unf::empty(1), &Unf::every(1)), Comparison::OnlyRight(vec![0]));
+        assert_eq!(
+            compare(solver, &UnionNormalForm::unconstrained(1), &centered(700)),
+            Comparison::OnlyLeft(vec![701])
+        );
+        assert_eq!(compare(solver, &UnionNormalForm::empty(1), &UnionNormalForm::empty(1)), Comparison::Same);
+        assert_eq!(
+            compare(solver, &UnionNormalForm::empty(1), &UnionNormalForm::unconstrained(1)),
+            Comparison::OnlyRight(vec![0])
+        );
     }
 }
 
 #[test]
 fn queries_are_remembered_whatever_the_order() {
-    let memo = Memo::default();
+    let memo = AnswerCache::default();
     for offsets in [[-1, 0, 1], [1, 0, -1], [0, 1, -1]] {
-        assert_eq!(compare(&mut memo.before(Native::default()), &reads(&offsets), &centered(1)), Comparison::Same);
+        assert_eq!(compare(&mut memo.wrap(Native::default()), &reads(&offsets), &centered(1)), Comparison::Same);
     }
     // Both sides coalesce to the same form, so both directions share one query.
-    assert_eq!(memo.queries(), 1);
+    assert_eq!(memo.query_count(), 1);
 }
 
 /// Returns the largest absolute offset in generated ranges. It is smaller for higher ranks, so that all points can be
 /// tried.
-fn reach(rank: usize) -> i64 {
+fn max_offset(rank: usize) -> i64 {
     match rank {
         1 | 2 => 3,
         3 => 2,
@@ -133,35 +142,35 @@ fn reach(rank: usize) -> i64 {
 fn component(reach: i64) -> impl Strategy<Value = Component<IntegerSet>> {
     let range = (-reach..=reach, 0i64..=2).prop_map(move |(first, length)| (first, (first + length).min(reach)));
     prop_oneof![
-        1 => Just(Component::Every),
+        1 => Just(Component::Unconstrained),
         5 => prop::collection::vec(range, 1..=2).prop_map(|ranges| Component::Within(IntegerSet::from_ranges(ranges).expect("not empty"))),
     ]
 }
 
-fn union(rank: usize) -> impl Strategy<Value = Unf<IntegerSet>> {
-    let scheme = prop::collection::vec(component(reach(rank)), rank).prop_map(Scheme::new);
-    prop::collection::vec(scheme, 0..=4).prop_map(move |schemes| Unf::new(rank, schemes))
+fn union(rank: usize) -> impl Strategy<Value = UnionNormalForm<IntegerSet>> {
+    let scheme = prop::collection::vec(component(max_offset(rank)), rank).prop_map(Scheme::new);
+    prop::collection::vec(scheme, 0..=4).prop_map(move |schemes| UnionNormalForm::new(rank, schemes))
 }
 
 /// Generates a union of array reads with every kind of index.
-fn places(rank: usize) -> impl Strategy<Value = Unf<IntegerSet>> {
+fn array_reads(rank: usize) -> impl Strategy<Value = UnionNormalForm<IntegerSet>> {
     let direction = prop_oneof![Just(Direction::Usual), Just(Direction::Along(2)), Just(Direction::Free)];
     let index = prop_oneof![
         6 => (direction, -2i64..=2).prop_map(|(direction, offset)| DecodedIndex::Offset(direction, offset)),
         3 => (-1i64..=1).prop_map(DecodedIndex::Fixed),
         1 => Just(DecodedIndex::named("wall")),
-        1 => Just(DecodedIndex::SomeFixed),
+        1 => Just(DecodedIndex::UnknownFixed),
     ];
-    let code = index.prop_map(|index| Component::Within(index.code().expect("it has an integer")));
-    let component = prop_oneof![1 => Just(Component::Every), 8 => code];
+    let code = index.prop_map(|index| Component::Within(index.encode().expect("it has an integer")));
+    let component = prop_oneof![1 => Just(Component::Unconstrained), 8 => code];
     let read = prop::collection::vec(component, rank).prop_map(SubscriptScheme::new);
-    prop::collection::vec(read, 0..=6).prop_map(move |reads| Unf::new(rank, reads).to_index())
+    prop::collection::vec(read, 0..=6).prop_map(move |reads| UnionNormalForm::new(rank, reads).to_index())
 }
 
 /// Returns the points on which a test compares sets by brute force. They extend one step beyond the generated ranges,
 /// so that an unconstrained dimension differs from a full range.
-fn window(rank: usize) -> Vec<Vec<i64>> {
-    let radius = reach(rank) + 1;
+fn test_points(rank: usize) -> Vec<Vec<i64>> {
+    let radius = max_offset(rank) + 1;
     let mut points = vec![Vec::new()];
     for _ in 0..rank {
         let longer =
@@ -175,13 +184,13 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(300))]
 
     #[test]
-    fn native_and_z3_agree_on_all_places((left, right) in (1usize..=3).prop_flat_map(|rank| (places(rank), places(rank)))) {
+    fn native_and_z3_agree_on_all_places((left, right) in (1usize..=3).prop_flat_map(|rank| (array_reads(rank), array_reads(rank)))) {
         for (left, right) in [(&left, &right), (&left, &left.union(&right)), (&left.union(&right), &right)] {
             let (native_answer, z3_answer) = (Native::default().difference(left, right), Z3::default().difference(left, right));
             prop_assert_eq!(&native_answer, &z3_answer);
             match native_answer {
                 Answer::Empty => {}
-                Answer::Witness(point) => prop_assert!(left.holds(&point) && !right.holds(&point)),
+                Answer::Witness(point) => prop_assert!(left.contains(&point) && !right.contains(&point)),
                 Answer::Unknown(reason) => prop_assert!(false, "{}", reason),
             }
         }
@@ -196,14 +205,14 @@ proptest! {
         // In every second pair, one set contains the other. Random pairs rarely do.
         let right = if shared { right.union(&left) } else { right };
         let (mut native, mut z3) = (Native::default(), Z3::default());
-        let has_witness = window(left.rank()).iter().any(|point| left.holds(point) && !right.holds(point));
+        let has_witness = test_points(left.rank()).iter().any(|point| left.contains(point) && !right.contains(point));
         let (native_answer, z3_answer) = (native.difference(&left, &right), z3.difference(&left, &right));
         // The witness is the same too.
         prop_assert_eq!(&native_answer, &z3_answer);
         for answer in [native_answer, z3_answer] {
             match answer {
                 Answer::Empty => prop_assert!(!has_witness),
-                Answer::Witness(point) => prop_assert!(has_witness && left.holds(&point) && !right.holds(&point)),
+                Answer::Witness(point) => prop_assert!(has_witness && left.contains(&point) && !right.contains(&point)),
                 Answer::Unknown(reason) => prop_assert!(false, "{}", reason),
             }
         }

@@ -8,7 +8,7 @@
 
 use ::z3::ast::{Bool, Int};
 use ::z3::{Params, SatResult};
-use camfort_math::region::{Component, IndexScheme, IntegerSet, Unf};
+use camfort_math::region::{Component, IndexScheme, IntegerSet, UnionNormalForm};
 use camfort_source::limits;
 
 use super::Native;
@@ -17,19 +17,19 @@ use super::solver::{Answer, Solver, ranks_differ, towards_zero};
 /// A solver that uses quantifier-free linear integer arithmetic. Its Z3 state belongs to the thread that uses it.
 #[derive(Clone, Debug)]
 pub struct Z3 {
-    resources: u32,
+    resource_limit: u32,
 }
 
 /// The maximum number of atoms in a formula. Z3's own resource limit does not cover the time to build the formula.
 const MAX_ATOMS: usize = 100_000;
 
 /// The number of bytes that Z3 needs for one thread and a typical formula, with a margin.
-const ROOM_BYTES: usize = 32 << 20;
+const HEADROOM_BYTES: usize = 32 << 20;
 
 impl Z3 {
     /// Creates a solver that is limited by Z3's machine-independent measure of work (`rlimit`). 0 means no limit.
     pub fn new(resources: u32) -> Self {
-        Z3 { resources }
+        Z3 { resource_limit: resources }
     }
 
     /// Returns the version of the linked library.
@@ -46,22 +46,22 @@ impl Default for Z3 {
 }
 
 impl Solver for Z3 {
-    fn difference(&mut self, left: &Unf<IntegerSet>, right: &Unf<IntegerSet>) -> Answer {
+    fn difference(&mut self, left: &UnionNormalForm<IntegerSet>, right: &UnionNormalForm<IntegerSet>) -> Answer {
         if left.rank() != right.rank() {
             return ranks_differ();
         }
-        if limits::exceeds!(atoms(left) + atoms(right), MAX_ATOMS) {
+        if limits::exceeds!(atom_count(left) + atom_count(right), MAX_ATOMS) {
             return Answer::Unknown("the formula is too large".to_owned());
         }
-        require_room();
+        require_headroom();
         let offsets: Vec<Int> = (0..left.rank()).map(|dimension| Int::new_const(dimension as u32)).collect();
         // Z3 starts ten times faster if the logic is named.
         let solver = ::z3::Solver::new_for_logic("QF_LIA").unwrap_or_default();
         let mut limit = Params::new();
-        limit.set_u32("rlimit", self.resources);
+        limit.set_u32("rlimit", self.resource_limit);
         solver.set_params(&limit);
-        solver.assert(member(left, &offsets));
-        solver.assert(member(right, &offsets).not());
+        solver.assert(membership_formula(left, &offsets));
+        solver.assert(membership_formula(right, &offsets).not());
         match solver.check() {
             SatResult::Unsat => Answer::Empty,
             SatResult::Sat => {
@@ -69,7 +69,7 @@ impl Solver for Z3 {
                 let value = |offset: &Int| model.as_ref()?.eval(offset, true)?.as_i64();
                 match offsets.iter().map(value).collect::<Option<Vec<i64>>>() {
                     // Verify the model before trusting it.
-                    Some(point) if left.holds(&point) && !right.holds(&point) => {
+                    Some(point) if left.contains(&point) && !right.contains(&point) => {
                         Answer::Witness(canonical_witness(point, left, right))
                     }
                     _ => Answer::Unknown("Z3 returned an invalid model".to_owned()),
@@ -83,27 +83,27 @@ impl Solver for Z3 {
     }
 }
 
-/// Aborts with the usual out-of-memory error if `ROOM_BYTES` cannot be allocated, because Z3 does not check its
+/// Aborts with the usual out-of-memory error if `HEADROOM_BYTES` cannot be allocated, because Z3 does not check its
 /// allocations and would crash. The trial allocation uses the system allocator, as Z3 does; this program's own
 /// allocator would not release the memory to Z3 afterwards.
-pub(super) fn require_room() {
-    std::hint::black_box(allocator_api2::vec::Vec::<u8, _>::with_capacity_in(ROOM_BYTES, std::alloc::System));
+pub(super) fn require_headroom() {
+    std::hint::black_box(allocator_api2::vec::Vec::<u8, _>::with_capacity_in(HEADROOM_BYTES, std::alloc::System));
 }
 
-fn atoms(union: &Unf<IntegerSet>) -> usize {
+fn atom_count(union: &UnionNormalForm<IntegerSet>) -> usize {
     let range_count = |component: &Component<IntegerSet>| match component {
         Component::Within(set) => set.ranges().len(),
-        Component::Every => 0,
+        Component::Unconstrained => 0,
     };
     union.schemes().iter().flat_map(|scheme| &scheme.components).map(range_count).sum()
 }
 
 /// Returns a Z3 formula that is true exactly if the vector `offsets` is in `union`.
-fn member(union: &Unf<IntegerSet>, offsets: &[Int]) -> Bool {
+fn membership_formula(union: &UnionNormalForm<IntegerSet>, offsets: &[Int]) -> Bool {
     let in_scheme = |scheme: &IndexScheme| {
         let factors = scheme.components.iter().zip(offsets).filter_map(|(component, offset)| match component {
             Component::Within(set) => Some(in_set(set, offset)),
-            Component::Every => None,
+            Component::Unconstrained => None,
         });
         Bool::and(&factors.collect::<Vec<Bool>>())
     };
@@ -123,7 +123,11 @@ fn in_set(set: &IntegerSet, offset: &Int) -> Bool {
 
 /// Returns the vector that the native procedure finds in `left` but not in `right`, so that the report does not depend
 /// on the solver. Falls back to Z3's vector `z3_witness` if the native procedure gives up.
-fn canonical_witness(z3_witness: Vec<i64>, left: &Unf<IntegerSet>, right: &Unf<IntegerSet>) -> Vec<i64> {
+fn canonical_witness(
+    z3_witness: Vec<i64>,
+    left: &UnionNormalForm<IntegerSet>,
+    right: &UnionNormalForm<IntegerSet>,
+) -> Vec<i64> {
     match Native::default().difference(left, right) {
         Answer::Witness(witness) => witness,
         Answer::Empty | Answer::Unknown(_) => towards_zero(z3_witness, left, right),

@@ -34,7 +34,7 @@ const CLASSES: [ByteClass; 256] = {
 
 /// A lookup table that maps each byte without a special meaning in any context to its lower case, and all other bytes
 /// to 0.
-pub(super) const PLAIN: [u8; 256] = {
+pub(super) const PLAIN_LOWER_CASE: [u8; 256] = {
     let mut table = [0; 256];
     let mut byte = 0;
     while byte < table.len() {
@@ -47,13 +47,13 @@ pub(super) const PLAIN: [u8; 256] = {
 };
 
 /// Classifies a byte outside character and Hollerith constants.
-pub(super) fn class(byte: u8) -> ByteClass {
+pub(super) fn classify_byte(byte: u8) -> ByteClass {
     CLASSES[byte as usize]
 }
 
 /// Returns whether a byte counts as a blank: space, tab, form feed, a stray carriage return, NUL, or the CP/M end mark.
 pub(super) fn is_blank(byte: u8) -> bool {
-    class(byte) == ByteClass::Blank
+    classify_byte(byte) == ByteClass::Blank
 }
 
 /// Returns the index of the first byte that is not a blank.

@@ -57,14 +57,14 @@ impl Configuration {
         }
         if !defined.is_empty() {
             let verb = if defined.len() == 1 { "is" } else { "are" };
-            clauses.insert(0, format!("{} {verb} defined", enumeration(defined)));
+            clauses.insert(0, format!("{} {verb} defined", join_with_and(defined)));
         }
-        enumeration(clauses)
+        join_with_and(clauses)
     }
 }
 
 /// Joins items with commas and a final "and".
-fn enumeration(mut items: Vec<String>) -> String {
+fn join_with_and(mut items: Vec<String>) -> String {
     let last = items.pop().unwrap_or_default();
     if items.is_empty() { last } else { format!("{} and {last}", items.join(", ")) }
 }

@@ -8,8 +8,8 @@
 //! The *context* is the kind of text that the next byte belongs to: code, a character constant or a Hollerith constant.
 //! An *origin* is the source offset of a cooked byte.
 
-use super::classes::{ByteClass, PLAIN, class, first_nonblank, is_blank, trim_end};
-use super::lookback::{hollerith_length, include_name, is_record_sign, label_value, may_precede_count};
+use super::classes::{ByteClass, PLAIN_LOWER_CASE, classify_byte, first_nonblank, is_blank, trim_end};
+use super::lookback::{hollerith_length, include_name, is_record_marker, label_value, may_precede_count};
 use super::prescanned::{Comment, Directive, LogicalStatement, SourceForm, is_name_byte};
 use super::span::Span;
 use crate::limits;
@@ -30,7 +30,7 @@ pub(super) enum TextOrigin<'a> {
 
 impl<'a> TextOrigin<'a> {
     /// Returns the mapping for the rest of the text, starting at byte `position`.
-    pub(super) fn from(self, position: usize) -> TextOrigin<'a> {
+    pub(super) fn starting_at(self, position: usize) -> TextOrigin<'a> {
         match self {
             TextOrigin::Sequential(base) => TextOrigin::Sequential(base + position as u32),
             TextOrigin::Macro(offset) => TextOrigin::Macro(offset),
@@ -71,7 +71,7 @@ pub(super) enum CookingEnd {
 }
 
 /// The maximum number of bytes that are copied at once. It covers most lines, but bounds the cost of huge lines.
-const CHUNK: usize = 1024;
+const CHUNK_SIZE: usize = 1024;
 
 /// The cooked text so far, and the state of the statement that is being built.
 pub(super) struct Cooker {
@@ -83,28 +83,28 @@ pub(super) struct Cooker {
     /// The files that INCLUDE lines have requested since this list was last emptied, each with the span of its line.
     pub includes: Vec<(Vec<u8>, Span)>,
     /// The opening quotes of unterminated character constants.
-    pub unterminated: Vec<Span>,
+    pub unterminated_constants: Vec<Span>,
     pub context: LexicalContext,
     /// Whether blanks were skipped after the last cooked byte.
     pub pending_blank: bool,
     /// Whether fypp generates part of the current statement. The flag also applies to other statements that begin on
     /// the current line.
-    pub hides: bool,
-    pub line_hides: bool,
+    pub is_fypp_generated: bool,
+    pub is_line_fypp_generated: bool,
     /// Whether the current text is an alternative ending of the previous statement, from another fypp branch. Such text
     /// is dropped.
     pub is_fragment: bool,
     /// Whether the statement is waiting for more text, because the arguments of a macro call continue on the next line.
-    pub awaiting: bool,
+    pub awaits_arguments: bool,
     keep_blanks: bool,
-    start: usize,
+    statement_start: usize,
     label: Option<(u32, Span)>,
     /// The length that `cooked` had just after the most recent closing quote. This distinguishes a doubled quote from
     /// the start of a new character constant.
-    closed_at: usize,
+    closing_quote_end: usize,
     /// The index in `cooked` of the current constant's opening quote.
-    opened_at: usize,
-    position: u32,
+    opening_quote_index: usize,
+    position_on_line: u32,
     from_macro: bool,
 }
 
@@ -118,19 +118,19 @@ impl Cooker {
             comments: Vec::with_capacity(size / 128),
             directives: Vec::new(),
             includes: Vec::new(),
-            unterminated: Vec::new(),
+            unterminated_constants: Vec::new(),
             context: LexicalContext::Code,
             pending_blank: false,
-            hides: false,
-            line_hides: false,
+            is_fypp_generated: false,
+            is_line_fypp_generated: false,
             is_fragment: false,
-            awaiting: false,
+            awaits_arguments: false,
             keep_blanks: form == SourceForm::Free,
-            start: 0,
+            statement_start: 0,
             label: None,
-            closed_at: usize::MAX,
-            opened_at: 0,
-            position: 0,
+            closing_quote_end: usize::MAX,
+            opening_quote_index: 0,
+            position_on_line: 0,
             from_macro: false,
         }
     }
@@ -142,23 +142,23 @@ impl Cooker {
 
     /// Returns whether a statement is in progress.
     pub(super) fn is_open(&self) -> bool {
-        self.cooked.len() > self.start || self.label.is_some() || self.awaiting
+        self.cooked.len() > self.statement_start || self.label.is_some() || self.awaits_arguments
     }
 
     /// Returns whether the current statement is an INCLUDE line, which cannot be continued.
     pub(super) fn is_include_line(&self) -> bool {
         self.context == LexicalContext::Code
-            && self.cooked.get(self.start..).is_some_and(|text| include_name(text).is_some())
+            && self.cooked.get(self.statement_start..).is_some_and(|text| include_name(text).is_some())
     }
 
     /// Returns whether the last byte closes a character constant with this quote. If the next line continues with the
     /// same quote, the two are a doubled quote.
     pub(super) fn is_closed_by(&self, quote: u8) -> bool {
-        self.closed_at == self.cooked.len() && !self.pending_blank && self.cooked.last() == Some(&quote)
+        self.closing_quote_end == self.cooked.len() && !self.pending_blank && self.cooked.last() == Some(&quote)
     }
 
     /// Returns the number of statements that have been started so far.
-    pub(super) fn started(&self) -> u32 {
+    pub(super) fn started_count(&self) -> u32 {
         self.statements.len() as u32 + u32::from(self.is_open())
     }
 
@@ -169,7 +169,7 @@ impl Cooker {
 
     /// Records that the next statement is the first on its line.
     pub(super) fn begin_line(&mut self) {
-        self.position = 0;
+        self.position_on_line = 0;
     }
 
     /// Appends statement text up to the first comment or continuation character.
@@ -177,7 +177,7 @@ impl Cooker {
         let mut position = 0;
         while position < text.len() {
             match self.context {
-                LexicalContext::Quoted(quote) => match self.quoted(text, position, origin, quote) {
+                LexicalContext::Quoted(quote) => match self.copy_quoted(text, position, origin, quote) {
                     Ok(next) => position = next,
                     Err(ampersand) => return CookingEnd::Ampersand(ampersand),
                 },
@@ -188,12 +188,12 @@ impl Cooker {
                     let left = missing - count as u32;
                     self.context = if left == 0 { LexicalContext::Code } else { LexicalContext::Hollerith(left) };
                 }
-                LexicalContext::Code => match class(text[position]) {
+                LexicalContext::Code => match classify_byte(text[position]) {
                     ByteClass::Plain | ByteClass::LetterH | ByteClass::Blank => {
-                        position = self.code(text, position, origin)
+                        position = self.copy_code(text, position, origin)
                     }
                     ByteClass::Quote => {
-                        self.quote(text[position], origin.source_offset(position));
+                        self.handle_quote(text[position], origin.source_offset(position));
                         position += 1;
                     }
                     ByteClass::Bang => return CookingEnd::Comment(position),
@@ -232,7 +232,7 @@ impl Cooker {
     /// Hollerith constant.
     pub(super) fn pad(&mut self, columns: u32, origin: u32) {
         let count = match self.context {
-            _ if self.awaiting => 0,
+            _ if self.awaits_arguments => 0,
             LexicalContext::Code => 0,
             LexicalContext::Quoted(_) => columns,
             LexicalContext::Hollerith(missing) => columns.min(missing),
@@ -251,22 +251,22 @@ impl Cooker {
     pub(super) fn finish(&mut self) {
         let quoted = matches!(self.context, LexicalContext::Quoted(_));
         let from_macro = std::mem::take(&mut self.from_macro);
-        let hides = std::mem::replace(&mut self.hides, self.line_hides);
+        let hides = std::mem::replace(&mut self.is_fypp_generated, self.is_line_fypp_generated);
         self.context = LexicalContext::Code;
         self.pending_blank = false;
-        self.closed_at = usize::MAX;
+        self.closing_quote_end = usize::MAX;
         let label = self.label.take();
         if std::mem::take(&mut self.is_fragment) {
             return self.discard();
         }
-        let (start, end) = (self.start, self.cooked.len());
+        let (start, end) = (self.statement_start, self.cooked.len());
         if start == end && label.is_none() {
             return;
         }
         if quoted {
-            let opening = self.origins.get(self.opened_at).copied().unwrap_or_default();
+            let opening = self.origins.get(self.opening_quote_index).copied().unwrap_or_default();
             let last = self.origins.last().copied().unwrap_or_default();
-            self.unterminated.push(Span::new(opening, last.max(opening) + 1));
+            self.unterminated_constants.push(Span::new(opening, last.max(opening) + 1));
             self.discard();
             return;
         }
@@ -284,7 +284,7 @@ impl Cooker {
         if let Some((_, label_span)) = label {
             span.start = label_span.start;
         }
-        if self.position > 0
+        if self.position_on_line > 0
             && let Some(previous) = self.statements.last_mut()
         {
             previous.shares_line = true;
@@ -295,19 +295,19 @@ impl Cooker {
             form: if self.keep_blanks { SourceForm::Free } else { SourceForm::Fixed },
             label: label.map(|(value, _)| value),
             span,
-            position_on_line: self.position,
+            position_on_line: self.position_on_line,
             shares_line: false,
             from_macro,
-            hides,
+            is_fypp_generated: hides,
         });
-        self.position += 1;
-        self.start = end;
+        self.position_on_line += 1;
+        self.statement_start = end;
     }
 
     /// Discards the current statement.
     fn discard(&mut self) {
-        self.cooked.truncate(self.start);
-        self.origins.truncate(self.start);
+        self.cooked.truncate(self.statement_start);
+        self.origins.truncate(self.statement_start);
         let count = self.statements.len() as u32;
         for comment in self.comments.iter_mut().rev().take_while(|comment| comment.statements_before > count) {
             comment.statements_before = count;
@@ -318,17 +318,19 @@ impl Cooker {
     }
 
     /// Copies code up to the next special character and returns its index.
-    fn code(&mut self, text: &[u8], from: usize, origin: TextOrigin) -> usize {
+    fn copy_code(&mut self, text: &[u8], from: usize, origin: TextOrigin) -> usize {
         let mut position = first_nonblank(&text[from..]).map_or(text.len(), |blanks| from + blanks);
         self.pending_blank |= position > from;
-        if self.cooked.len() == self.start && self.label.is_none() && text.get(position).is_some_and(u8::is_ascii_digit)
+        if self.cooked.len() == self.statement_start
+            && self.label.is_none()
+            && text.get(position).is_some_and(u8::is_ascii_digit)
         {
             position = self.take_label(text, position, origin);
         }
         loop {
             position = match origin {
-                TextOrigin::Sequential(base) => self.words(text, position, |index| base + index as u32),
-                _ => self.words(text, position, |index| origin.source_offset(index)),
+                TextOrigin::Sequential(base) => self.copy_words(text, position, |index| base + index as u32),
+                _ => self.copy_words(text, position, |index| origin.source_offset(index)),
             };
             self.from_macro |= matches!(origin, TextOrigin::Macro(_)) && position > from;
             if !text.get(position).is_some_and(|byte| byte.eq_ignore_ascii_case(&b'h')) {
@@ -337,7 +339,7 @@ impl Cooker {
             if !self.keep_blanks {
                 self.keep_blank_before_count(&text[..position], origin);
             }
-            let length = hollerith_length(&self.cooked[self.start..]);
+            let length = hollerith_length(&self.cooked[self.statement_start..]);
             self.pending_blank = false;
             self.push(b'h', origin.source_offset(position));
             position += 1;
@@ -350,22 +352,22 @@ impl Cooker {
 
     /// Copies code up to the next special character, or to an `h` after a digit (a possible Hollerith constant), and
     /// returns that character's index.
-    fn words(&mut self, text: &[u8], from: usize, origin: impl Fn(usize) -> u32) -> usize {
+    fn copy_words(&mut self, text: &[u8], from: usize, origin: impl Fn(usize) -> u32) -> usize {
         let mut position = from;
         loop {
-            let end = text.len().min(position + CHUNK);
-            position = self.words_of_chunk(&text[..end], position, &origin);
+            let end = text.len().min(position + CHUNK_SIZE);
+            position = self.copy_words_chunk(&text[..end], position, &origin);
             if position < end || end == text.len() {
                 return position;
             }
         }
     }
 
-    /// Like `words`, but copies at most `CHUNK` bytes. Space is reserved for all of those bytes, although the statement
+    /// Like `copy_words`, but copies at most `CHUNK_SIZE` bytes. Space is reserved for all of those bytes, although the statement
     /// may end sooner.
-    fn words_of_chunk(&mut self, text: &[u8], from: usize, origin: &impl Fn(usize) -> u32) -> usize {
+    fn copy_words_chunk(&mut self, text: &[u8], from: usize, origin: &impl Fn(usize) -> u32) -> usize {
         let begin = self.cooked.len();
-        let (mut last, mut last_origin) = match begin > self.start {
+        let (mut last, mut last_origin) = match begin > self.statement_start {
             true => (self.cooked[begin - 1], self.origins[begin - 1]),
             false => (b' ', 0),
         };
@@ -378,7 +380,7 @@ impl Cooker {
         let (keep_blanks, mut pending_blank) = (self.keep_blanks, self.pending_blank);
         let (mut position, mut to) = (from, 0);
         while let Some(&byte) = text.get(position) {
-            match class(byte) {
+            match classify_byte(byte) {
                 ByteClass::Blank => {
                     pending_blank = true;
                     position += 1;
@@ -389,7 +391,7 @@ impl Cooker {
                 _ => break,
             }
             if std::mem::take(&mut pending_blank) && keep_blanks && is_name_byte(last) && is_name_byte(byte) {
-                (cooked[to], origins[to]) = (b' ', blank_between(last_origin, origin(position)));
+                (cooked[to], origins[to]) = (b' ', blank_origin(last_origin, origin(position)));
                 to += 1;
             }
             (cooked[to], origins[to]) = (byte.to_ascii_lowercase(), origin(position));
@@ -397,10 +399,10 @@ impl Cooker {
             // The ordinary bytes that follow are copied without checking their context.
             let run = position;
             for ((&byte, cooked), source) in text[position..].iter().zip(&mut cooked[to..]).zip(&mut origins[to..]) {
-                if PLAIN[usize::from(byte)] == 0 {
+                if PLAIN_LOWER_CASE[usize::from(byte)] == 0 {
                     break;
                 }
-                (*cooked, *source) = (PLAIN[usize::from(byte)], origin(position));
+                (*cooked, *source) = (PLAIN_LOWER_CASE[usize::from(byte)], origin(position));
                 position += 1;
             }
             to += position - run;
@@ -419,8 +421,8 @@ impl Cooker {
         let digits = text.iter().rev().take_while(|byte| byte.is_ascii_digit()).count();
         let (in_text, in_cooked) = (text.len() - digits, self.cooked.len().saturating_sub(digits));
         let after_blank = text[..in_text].last().is_some_and(|&byte| is_blank(byte));
-        if after_blank && self.cooked.get(self.start..in_cooked).is_some_and(may_precede_count) {
-            self.origins.insert(in_cooked, blank_between(self.origins[in_cooked - 1], origin.source_offset(in_text)));
+        if after_blank && self.cooked.get(self.statement_start..in_cooked).is_some_and(may_precede_count) {
+            self.origins.insert(in_cooked, blank_origin(self.origins[in_cooked - 1], origin.source_offset(in_text)));
             self.cooked.insert(in_cooked, b' ');
         }
     }
@@ -460,15 +462,15 @@ impl Cooker {
 
     /// Appends a single blank in place of the source blanks between the last cooked byte and the byte at offset `next`.
     fn push_blank(&mut self, next: u32) {
-        self.push(b' ', self.origins.last().map_or(next, |&last| blank_between(last, next)));
+        self.push(b' ', self.origins.last().map_or(next, |&last| blank_origin(last, next)));
     }
 
     /// Handles a quote in code, which opens a constant or completes a doubled quote.
-    fn quote(&mut self, quote: u8, origin: u32) {
-        let adjoins_constant = self.closed_at == self.cooked.len();
+    fn handle_quote(&mut self, quote: u8, origin: u32) {
+        let adjoins_constant = self.closing_quote_end == self.cooked.len();
         let doubled = adjoins_constant && !self.pending_blank && self.cooked.last() == Some(&quote);
         if !doubled {
-            if is_record_sign(quote, &self.cooked[self.start..]) {
+            if is_record_marker(quote, &self.cooked[self.statement_start..]) {
                 self.pending_blank = false;
                 self.push(quote, origin);
                 return;
@@ -476,7 +478,7 @@ impl Cooker {
             if adjoins_constant && self.pending_blank {
                 self.push_blank(origin);
             }
-            self.opened_at = self.cooked.len();
+            self.opening_quote_index = self.cooked.len();
         }
         self.pending_blank = false;
         self.push(quote, origin);
@@ -485,11 +487,11 @@ impl Cooker {
 
     /// Copies a character constant up to its closing quote, and returns the index after the quote or the end of the
     /// text. The error is the index of an ampersand that continues the constant.
-    fn quoted(&mut self, text: &[u8], from: usize, origin: TextOrigin, quote: u8) -> Result<usize, usize> {
+    fn copy_quoted(&mut self, text: &[u8], from: usize, origin: TextOrigin, quote: u8) -> Result<usize, usize> {
         if let Some(length) = memchr::memchr(quote, &text[from..]) {
             let after = from + length + 1;
             self.copy(&text[from..after], from, origin);
-            self.closed_at = self.cooked.len();
+            self.closing_quote_end = self.cooked.len();
             self.context = LexicalContext::Code;
             return Ok(after);
         }
@@ -501,6 +503,6 @@ impl Cooker {
 }
 
 /// Returns the source offset for a blank that is preserved between the bytes at the source offsets `last` and `next`.
-fn blank_between(last: u32, next: u32) -> u32 {
+fn blank_origin(last: u32, next: u32) -> u32 {
     (last + 1).min(next)
 }

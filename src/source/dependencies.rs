@@ -48,18 +48,18 @@ impl FactKey {
 
     /// Records that the current computation depends on the fact.
     pub fn record(self) {
-        with_trace(|trace| _ = trace.own.facts.insert(self));
+        with_trace(|trace| _ = trace.direct.facts.insert(self));
     }
 }
 
 /// Records that the current computation has read a file, or has tried to.
 pub fn record_file(path: &Path) {
-    with_trace(|trace| _ = trace.own.files.insert(path.to_path_buf()));
+    with_trace(|trace| _ = trace.direct.files.insert(path.to_path_buf()));
 }
 
 /// Records that the current computation has searched the project for included files with this name.
 pub fn record_header(name: &str) {
-    with_trace(|trace| _ = trace.own.headers.insert(name.to_owned()));
+    with_trace(|trace| _ = trace.direct.headers.insert(name.to_owned()));
 }
 
 /// A hash of each fact that the program states.
@@ -176,15 +176,15 @@ thread_local! {
 /// The inputs that a computation has read so far.
 #[derive(Default)]
 struct Trace {
-    own: Dependencies,
+    direct: Dependencies,
     /// The inputs of the traced values that were used, by their addresses. A value is often used many times.
-    used: FxHashMap<*const Dependencies, Arc<Dependencies>>,
+    inherited: FxHashMap<*const Dependencies, Arc<Dependencies>>,
 }
 
 impl Trace {
     fn into_dependencies(self) -> Dependencies {
-        let mut dependencies = self.own;
-        for dependency in self.used.values() {
+        let mut dependencies = self.direct;
+        for dependency in self.inherited.values() {
             dependencies.facts.extend(&dependency.facts);
             dependencies.files.extend(dependency.files.iter().cloned());
             dependencies.headers.extend(dependency.headers.iter().cloned());
@@ -207,7 +207,9 @@ fn with_trace(record: impl FnOnce(&mut Trace)) {
 }
 
 fn record_all(dependencies: &Arc<Dependencies>) {
-    with_trace(|trace| _ = trace.used.entry(Arc::as_ptr(dependencies)).or_insert_with(|| Arc::clone(dependencies)));
+    with_trace(|trace| {
+        _ = trace.inherited.entry(Arc::as_ptr(dependencies)).or_insert_with(|| Arc::clone(dependencies))
+    });
 }
 
 #[cfg(test)]

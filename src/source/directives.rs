@@ -12,7 +12,7 @@ use super::span::Span;
 const SENTINEL_LENGTH: usize = 5;
 
 /// The width of the field for sequence numbers at the end of a fixed-form line.
-const SEQUENCE_FIELD: usize = 8;
+const SEQUENCE_FIELD_WIDTH: usize = 8;
 
 /// The standard that a directive belongs to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -58,7 +58,7 @@ pub(super) fn split_sentinel(comment: &[u8]) -> Option<(DirectiveApi, &[u8])> {
 
 /// Returns the OpenMP and OpenACC directives of a file in source order, and a copy of the file whose cooked text holds
 /// the directives instead of the statements. Returns `None` if there are no such directives.
-pub fn join(source: &Prescanned) -> Option<(Vec<JoinedDirective>, Prescanned)> {
+pub fn join_directives(source: &Prescanned) -> Option<(Vec<JoinedDirective>, Prescanned)> {
     let lines: Vec<DirectiveLine<'_>> = source.directives.iter().filter_map(|line| read_line(source, line)).collect();
     if lines.is_empty() {
         return None;
@@ -126,7 +126,7 @@ fn without_sequence_number(text: &[u8], columns: Option<u32>) -> &[u8] {
     let cut = columns.and_then(|columns| text.split_at_checked((columns as usize).saturating_sub(SENTINEL_LENGTH)));
     let is_number = |rest: &[u8]| {
         let has_words_only = rest.iter().all(|&byte| byte.is_ascii_alphanumeric() || is_blank(byte));
-        has_words_only && rest.len() <= SEQUENCE_FIELD && rest.last().is_some_and(u8::is_ascii_digit)
+        has_words_only && rest.len() <= SEQUENCE_FIELD_WIDTH && rest.last().is_some_and(u8::is_ascii_digit)
     };
     cut.filter(|(_, rest)| is_number(trim_end(rest))).map_or(text, |(code, _)| code)
 }

@@ -10,7 +10,7 @@ pub fn dump(prescanned: &Prescanned) -> String {
     let mut out = String::new();
     for statement in &prescanned.statements {
         let (path, start, _) = prescanned.texts.locate(statement.span);
-        if !prescanned.texts.in_root(statement.span) {
+        if !prescanned.texts.is_in_root(statement.span) {
             let _ = write!(out, "{}:", path.display());
         }
         let label = statement.label.map_or_else(|| "-".to_owned(), |label| label.to_string());

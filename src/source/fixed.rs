@@ -17,9 +17,9 @@ pub(super) enum Card {
     Comment(usize),
     /// The first line of a statement, with the indices at which the label field ends and the statement text starts and
     /// ends.
-    Initial { field_end: usize, text: usize, text_end: usize },
+    Initial { field_end: usize, text_start: usize, text_end: usize },
     /// A continuation line whose text starts at this index.
-    Continuation { text: usize, text_end: usize },
+    Continuation { text_start: usize, text_end: usize },
 }
 
 /// Classifies a line by its columns. `line_length` is the number of significant columns.
@@ -29,12 +29,12 @@ pub(super) fn read_card(line: &[u8], line_length: Option<u32>) -> Card {
     match line.first() {
         None => return Card::Blank,
         Some(b'c' | b'C' | b'*' | b'd' | b'D' | b'!' | b'#') => return Card::Comment(0),
-        Some(b'&') => return Card::Continuation { text: 1, text_end: text_end.max(1) },
+        Some(b'&') => return Card::Continuation { text_start: 1, text_end: text_end.max(1) },
         _ => {}
     }
     // Most lines have neither a label nor a continuation sign.
     if line.starts_with(b"      ") {
-        return initial(line, 5, 6, text_end);
+        return initial_card(line, 5, 6, text_end);
     }
     let mut position = 0;
     let mut has_label = false;
@@ -45,7 +45,7 @@ pub(super) fn read_card(line: &[u8], line_length: Option<u32>) -> Card {
             b'0'..=b'9' => has_label = true,
             byte if is_blank(byte) => {}
             // A statement that begins too far to the left.
-            _ => return initial(line, position, position, text_end),
+            _ => return initial_card(line, position, position, text_end),
         }
         position += 1;
     }
@@ -55,18 +55,18 @@ pub(super) fn read_card(line: &[u8], line_length: Option<u32>) -> Card {
             let tab_end = line.len().min(limit.saturating_add(position + 1).saturating_sub(6));
             match line.get(position + 1) {
                 Some(b'1'..=b'9' | b'&') if !has_label => {
-                    Card::Continuation { text: position + 2, text_end: tab_end.max(position + 2) }
+                    Card::Continuation { text_start: position + 2, text_end: tab_end.max(position + 2) }
                 }
-                _ => initial(line, position, position + 1, tab_end.max(position + 1)),
+                _ => initial_card(line, position, position + 1, tab_end.max(position + 1)),
             }
         }
-        None => initial(line, position, position, text_end),
-        Some(b'0') => initial(line, 5, 6, text_end),
-        Some(&byte) if is_blank(byte) => initial(line, 5, 6, text_end),
-        Some(_) if has_label => initial(line, 5, 5, text_end),
+        None => initial_card(line, position, position, text_end),
+        Some(b'0') => initial_card(line, 5, 6, text_end),
+        Some(&byte) if is_blank(byte) => initial_card(line, 5, 6, text_end),
+        Some(_) if has_label => initial_card(line, 5, 5, text_end),
         // An INCLUDE line is not a statement, so it may begin in any column.
-        Some(b'i' | b'I') if is_include_line(&line[5..]) => initial(line, 5, 5, text_end),
-        Some(_) => Card::Continuation { text: 6, text_end: text_end.max(6) },
+        Some(b'i' | b'I') if is_include_line(&line[5..]) => initial_card(line, 5, 5, text_end),
+        Some(_) => Card::Continuation { text_start: 6, text_end: text_end.max(6) },
     }
 }
 
@@ -78,25 +78,25 @@ fn is_include_line(text: &[u8]) -> bool {
 }
 
 /// Classifies a line as the first line of a statement, unless it contains only blanks or a comment.
-fn initial(line: &[u8], field_end: usize, text: usize, text_end: usize) -> Card {
+fn initial_card(line: &[u8], field_end: usize, text: usize, text_end: usize) -> Card {
     let text_end = text_end.max(text);
     let no_label = line[..field_end].iter().all(|&byte| is_blank(byte));
     match first_nonblank(&line[text..text_end]) {
         None if no_label => Card::Blank,
         Some(skip) if no_label && line[text + skip] == b'!' => Card::Comment(text + skip),
-        _ => Card::Initial { field_end, text, text_end },
+        _ => Card::Initial { field_end, text_start: text, text_end },
     }
 }
 
 impl Prescanner<'_> {
     /// Processes one fixed-form line. `offset` is the offset of its first byte.
-    pub(super) fn fixed_line(&mut self, line: &[u8], offset: u32) {
+    pub(super) fn scan_fixed_line(&mut self, line: &[u8], offset: u32) {
         let mut card = read_card(line, self.options.fixed_line_length);
         let unmasked;
         let mut code = line;
         if let Card::Comment(comment_start) = card {
             if !self.is_conditional_code(&line[comment_start..]) {
-                self.comment_line(line, comment_start, offset);
+                self.record_comment_line(line, comment_start, offset);
                 return;
             }
             unmasked = [&line[..comment_start], b"  ", &line[comment_start + 2..]].concat();
@@ -105,21 +105,21 @@ impl Prescanner<'_> {
         }
         let (text, text_end) = match card {
             Card::Blank | Card::Comment(_) => return,
-            Card::Continuation { text, text_end } if self.cooker.is_open() => {
-                self.comments_lie_inside();
-                let (columns, origin) = self.short_line;
+            Card::Continuation { text_start: text, text_end } if self.cooker.is_open() => {
+                self.mark_inner_comments();
+                let (columns, origin) = self.line_padding;
                 self.cooker.pad(columns, origin);
                 (text, text_end)
             }
-            Card::Continuation { text, text_end } => {
+            Card::Continuation { text_start: text, text_end } => {
                 self.cooker.begin_line();
                 (text, text_end)
             }
-            Card::Initial { text, text_end, .. } if self.arguments_go_on(offset) => {
-                self.comments_lie_inside();
+            Card::Initial { text_start: text, text_end, .. } if self.arguments_continue(offset) => {
+                self.mark_inner_comments();
                 (text, text_end)
             }
-            Card::Initial { field_end, text, text_end } => {
+            Card::Initial { field_end, text_start: text, text_end } => {
                 self.finish_fixed_statement();
                 self.cooker.begin_line();
                 self.read_label(&code[..field_end], offset);
@@ -127,22 +127,22 @@ impl Prescanner<'_> {
             }
         };
         let columns = self.options.fixed_line_length.map_or(usize::MAX, |length| length as usize);
-        self.fixed_text(line, &code[..text_end.min(code.len())], text, columns, offset);
+        self.scan_fixed_text(line, &code[..text_end.min(code.len())], text, columns, offset);
     }
 
     /// Processes the statement text `code`, which starts at column `text`. If a trailing backslash joins the next line
     /// to this line, the next line gets the remaining columns.
-    pub(super) fn fixed_text(&mut self, line: &[u8], code: &[u8], text: usize, columns: usize, offset: u32) {
-        let (code, is_spliced) = self.splice(code);
+    pub(super) fn scan_fixed_text(&mut self, line: &[u8], code: &[u8], text: usize, columns: usize, offset: u32) {
+        let (code, is_spliced) = self.strip_splice(code);
         let stop = self.feed(code.get(text..).unwrap_or_default(), offset + text as u32);
         if let CookingEnd::Comment(comment_start) = stop {
-            self.trailing_comment(line, text + comment_start, offset);
+            self.record_trailing_comment(line, text + comment_start, offset);
         } else if is_spliced {
-            self.spliced = Some(columns.saturating_sub(code.len()));
+            self.spliced_columns = Some(columns.saturating_sub(code.len()));
             return;
         }
         let missing = self.options.fixed_line_length.map_or(0, |length| length.saturating_sub(line.len() as u32));
-        self.short_line = (missing, offset + (line.len() as u32).saturating_sub(1));
+        self.line_padding = (missing, offset + (line.len() as u32).saturating_sub(1));
         if self.cooker.is_include_line() {
             self.finish_fixed_statement();
         }
@@ -153,7 +153,7 @@ impl Prescanner<'_> {
     /// restores those blanks.
     pub(super) fn finish_fixed_statement(&mut self) {
         if let LexicalContext::Hollerith(_) = self.cooker.context {
-            let (columns, origin) = self.short_line;
+            let (columns, origin) = self.line_padding;
             self.cooker.pad(columns, origin);
         }
         self.finish_statement();

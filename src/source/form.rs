@@ -17,9 +17,9 @@ use super::prescanned::SourceForm;
 use super::span::line_end;
 
 /// The maximum number of non-comment lines that are sampled.
-const SAMPLE_LINES: u32 = 400;
+const MAX_SAMPLE_LINES: u32 = 400;
 /// The maximum size of the sample in bytes.
-const SAMPLE_BYTES: usize = 1 << 20;
+const MAX_SAMPLE_BYTES: usize = 1 << 20;
 
 /// Returns the form that a file's extension implies, if any.
 pub fn form_of_extension(path: &Path) -> Option<SourceForm> {
@@ -32,11 +32,11 @@ pub fn form_of_extension(path: &Path) -> Option<SourceForm> {
 }
 
 /// Returns two flags: whether a file's contents allow the source form `form`, and whether some line requires it.
-pub fn may_be_in(form: SourceForm, bytes: &[u8]) -> (bool, bool) {
+pub fn form_compatibility(form: SourceForm, bytes: &[u8]) -> (bool, bool) {
     let evidence = FormEvidence::gather(bytes, usize::MAX, |_, _| false);
     let (in_favour, contrary_evidence) = match form {
-        SourceForm::Fixed => (evidence.fixed, evidence.free),
-        SourceForm::Free => (evidence.free, evidence.fixed),
+        SourceForm::Fixed => (evidence.fixed_only_lines, evidence.free_only_lines),
+        SourceForm::Free => (evidence.free_only_lines, evidence.fixed_only_lines),
     };
     (contrary_evidence == 0 || in_favour > 2 * contrary_evidence, in_favour > 0)
 }
@@ -82,18 +82,18 @@ pub fn guess_form(path: &Path, bytes: &[u8]) -> SourceForm {
         return form;
     }
     // Sampling stops when the rest cannot change the verdict. Each line counts at most twice for a form.
-    let is_decided = |FormEvidence { fixed, free }, lines: u32| {
-        let rest = 2 * (SAMPLE_LINES - lines);
-        FormEvidence { fixed: fixed + rest, free }.verdict(suggested)
-            == FormEvidence { fixed, free: free + rest }.verdict(suggested)
+    let is_decided = |FormEvidence { fixed_only_lines: fixed, free_only_lines: free }, lines: u32| {
+        let rest = 2 * (MAX_SAMPLE_LINES - lines);
+        FormEvidence { fixed_only_lines: fixed + rest, free_only_lines: free }.choose_form(suggested)
+            == FormEvidence { fixed_only_lines: fixed, free_only_lines: free + rest }.choose_form(suggested)
     };
-    FormEvidence::gather(bytes, SAMPLE_BYTES, is_decided).verdict(suggested)
+    FormEvidence::gather(bytes, MAX_SAMPLE_BYTES, is_decided).choose_form(suggested)
 }
 
 /// Returns whether any sampled line, taken alone, may be invalid in the source form `form`. Most files have no such
 /// line, and this test is much faster than counting the evidence for each form.
 fn may_contradict(form: SourceForm, bytes: &[u8]) -> bool {
-    let sample = &bytes[..bytes.len().min(SAMPLE_BYTES)];
+    let sample = &bytes[..bytes.len().min(MAX_SAMPLE_BYTES)];
     let (mut start, mut code_lines) = (0, 0);
     for end in memchr::memchr_iter(line_end(bytes), sample).chain([sample.len()]) {
         let line = &sample[std::mem::replace(&mut start, end + 1)..end];
@@ -103,13 +103,13 @@ fn may_contradict(form: SourceForm, bytes: &[u8]) -> bool {
         let contradicts = match form {
             // A C comment would lengthen the sample.
             _ if line[first] == b'/' => true,
-            SourceForm::Free if first == 0 => is_no_statement(trim_end(line)),
+            SourceForm::Free if first == 0 => cannot_be_statement(trim_end(line)),
             SourceForm::Free => first == 5 && !line[5].is_ascii_alphabetic(),
             SourceForm::Fixed if is_comment_in_fixed_form(line) => false,
             SourceForm::Fixed => first < 5 && line[first].is_ascii_alphabetic() || trim_end(line).ends_with(b"&"),
         };
         code_lines += 1;
-        if contradicts || code_lines == SAMPLE_LINES {
+        if contradicts || code_lines == MAX_SAMPLE_LINES {
             return contradicts;
         }
     }
@@ -119,18 +119,18 @@ fn may_contradict(form: SourceForm, bytes: &[u8]) -> bool {
 /// The number of lines that are valid only in fixed form, and the number that are valid only in free form.
 #[derive(Clone, Copy, Default, Debug, PartialEq, Eq)]
 struct FormEvidence {
-    fixed: u32,
-    free: u32,
+    fixed_only_lines: u32,
+    free_only_lines: u32,
 }
 
 impl FormEvidence {
     /// Chooses the form from this evidence and the form that the extension suggests, if any.
-    fn verdict(self, suggested: Option<SourceForm>) -> SourceForm {
+    fn choose_form(self, suggested: Option<SourceForm>) -> SourceForm {
         match suggested {
-            Some(SourceForm::Fixed) if self.free > 2 * self.fixed => SourceForm::Free,
-            Some(SourceForm::Free) if self.fixed > 2 * self.free => SourceForm::Fixed,
+            Some(SourceForm::Fixed) if self.free_only_lines > 2 * self.fixed_only_lines => SourceForm::Free,
+            Some(SourceForm::Free) if self.fixed_only_lines > 2 * self.free_only_lines => SourceForm::Fixed,
             Some(form) => form,
-            None if self.fixed > self.free => SourceForm::Fixed,
+            None if self.fixed_only_lines > self.free_only_lines => SourceForm::Fixed,
             None => SourceForm::Free,
         }
     }
@@ -171,10 +171,10 @@ impl FormEvidence {
             code_lines += 1;
             let ampersand = line.last() == Some(&b'&') && line.len() > first + 1;
             if !continued {
-                evidence.weigh(line, first, unfinished);
+                evidence.count_line(line, first, unfinished);
             }
             if ampersand && line.len() <= 72 && !is_comment_in_fixed_form(line) && !line[first..].contains(&b'!') {
-                evidence.free += 1;
+                evidence.free_only_lines += 1;
             }
             unfinished = matches!(line.last(), Some(b',' | b'(' | b'+' | b'-' | b'='));
             continued = ends_in_ampersand(line) || (continued && line[first] == b'!');
@@ -184,17 +184,17 @@ impl FormEvidence {
 
     /// Counts a line as evidence for fixed or free form if it is valid in only one of them. The line must not be a
     /// free-form continuation line.
-    fn weigh(&mut self, line: &[u8], first: usize, unfinished: bool) {
+    fn count_line(&mut self, line: &[u8], first: usize, unfinished: bool) {
         if first == 0 && is_comment_in_fixed_form(line) {
-            self.fixed += u32::from(is_no_statement(line));
+            self.fixed_only_lines += u32::from(cannot_be_statement(line));
         } else if first == 5 && !line[..5].contains(&b'\t') {
             // A statement of free form may begin in column 6, but only with a letter, a digit or a sign such as `(`.
             let sign = line[5];
-            self.fixed += u32::from(!sign.is_ascii_alphanumeric() && sign != b'_');
+            self.fixed_only_lines += u32::from(!sign.is_ascii_alphanumeric() && sign != b'_');
             let digit_then_code = sign.is_ascii_digit() && sign != b'0' && !line.get(6).is_some_and(u8::is_ascii_digit);
-            self.fixed += u32::from(digit_then_code && (unfinished || !is_labelled_statement(&line[5..])));
+            self.fixed_only_lines += u32::from(digit_then_code && (unfinished || !is_labelled_statement(&line[5..])));
         } else if first < 5 && !line[..first].contains(&b'\t') && line[first].is_ascii_alphabetic() {
-            self.free += u32::from(begins_like_statement(&line[first..]));
+            self.free_only_lines += u32::from(begins_like_statement(&line[first..]));
         }
     }
 }
@@ -205,7 +205,7 @@ fn is_comment_in_fixed_form(line: &[u8]) -> bool {
 
 /// Returns whether a line that starts with `*`, `c` or `C` can only be a fixed-form comment. For example, `c = 1` may
 /// also be a free-form statement.
-fn is_no_statement(line: &[u8]) -> bool {
+fn cannot_be_statement(line: &[u8]) -> bool {
     match line {
         [b'*', ..] | [b'c' | b'C'] => true,
         // No expression begins with two names: `c= stencil readOnce`.
@@ -322,9 +322,9 @@ mod tests {
             lines in "((|c|C |\\*|d|!|#| |  x|     |\t|/\\*|\\*/)(|&|1|x=1|call f|\\(| a| !)(|&| &\r| ! &)\n){0,4}",
         ) {
             let text = "      x = 1\n".repeat(plain_line_count) + &lines;
-            let evidence = FormEvidence::gather(text.as_bytes(), SAMPLE_BYTES, |_, lines| lines == SAMPLE_LINES);
-            prop_assert!(evidence.fixed == 0 || may_contradict(SourceForm::Free, text.as_bytes()));
-            prop_assert!(evidence.free == 0 || may_contradict(SourceForm::Fixed, text.as_bytes()));
+            let evidence = FormEvidence::gather(text.as_bytes(), MAX_SAMPLE_BYTES, |_, lines| lines == MAX_SAMPLE_LINES);
+            prop_assert!(evidence.fixed_only_lines == 0 || may_contradict(SourceForm::Free, text.as_bytes()));
+            prop_assert!(evidence.free_only_lines == 0 || may_contradict(SourceForm::Fixed, text.as_bytes()));
         }
     }
 }

@@ -6,14 +6,14 @@ use super::prescan::{Continuation, Prescanner};
 
 impl Prescanner<'_> {
     /// Processes one free-form line. `offset` is the offset of its first byte.
-    pub(super) fn free_line(&mut self, line: &[u8], offset: u32) {
+    pub(super) fn scan_free_line(&mut self, line: &[u8], offset: u32) {
         let untrimmed_line = line;
         let line = trim_end(line);
         let Some(first) = first_nonblank(line) else { return };
         let mut start = first;
         if line[first] == b'!' {
             if !self.is_conditional_code(&line[first..]) {
-                self.comment_line(untrimmed_line, first, offset);
+                self.record_comment_line(untrimmed_line, first, offset);
                 return;
             }
             start = first + 2;
@@ -27,51 +27,51 @@ impl Prescanner<'_> {
         if continuing {
             if has_ampersand {
                 start += 1;
-            } else if self.in_constant() {
+            } else if self.is_in_constant() {
                 start = 0;
             } else if !line.get(start).is_some_and(|&quote| self.cooker.is_closed_by(quote)) {
                 self.cooker.pending_blank = true;
             }
-            self.comments_lie_inside();
+            self.mark_inner_comments();
         } else {
             self.cooker.begin_line();
         }
         let text = &line[start.min(line.len())..];
         // A line with only `&`, or `&` and a comment, is not standard (clause 6.3.2.4). Compilers let it end the
         // statement. If the next line begins with `&`, they skip it like a comment line.
-        if continuing && !self.in_constant() && first_nonblank(text).is_none_or(|index| text[index] == b'!') {
+        if continuing && !self.is_in_constant() && first_nonblank(text).is_none_or(|index| text[index] == b'!') {
             if let Some(comment_start) = first_nonblank(text) {
-                self.trailing_comment(untrimmed_line, start + comment_start, offset);
+                self.record_trailing_comment(untrimmed_line, start + comment_start, offset);
             }
             if has_ampersand {
                 self.continuation = Continuation::WithAmpersand;
             }
             return;
         }
-        self.free_text(untrimmed_line, start, offset);
+        self.scan_free_text(untrimmed_line, start, offset);
     }
 
     /// Processes the statement text of a free-form line, starting at index `start`.
-    pub(super) fn free_text(&mut self, untrimmed_line: &[u8], start: usize, offset: u32) {
+    pub(super) fn scan_free_text(&mut self, untrimmed_line: &[u8], start: usize, offset: u32) {
         let line = trim_end(untrimmed_line);
         let text = line.get(start..).unwrap_or_default();
-        let (code, is_spliced) = self.splice(text);
+        let (code, is_spliced) = self.strip_splice(text);
         match self.feed(code, offset + start as u32) {
             CookingEnd::End if is_spliced => {
-                self.spliced = Some(0);
+                self.spliced_columns = Some(0);
                 return;
             }
             CookingEnd::Ampersand(ampersand_index) => {
                 self.continuation = Continuation::Certain;
                 if let Some(skip) = text.get(ampersand_index + 1..).and_then(first_nonblank) {
-                    self.trailing_comment(untrimmed_line, start + ampersand_index + 1 + skip, offset);
+                    self.record_trailing_comment(untrimmed_line, start + ampersand_index + 1 + skip, offset);
                 }
             }
             stop => {
                 if let CookingEnd::Comment(comment_start) = stop {
-                    self.trailing_comment(untrimmed_line, start + comment_start, offset);
+                    self.record_trailing_comment(untrimmed_line, start + comment_start, offset);
                 }
-                if self.arguments_go_on(offset + untrimmed_line.len() as u32 + 1) {
+                if self.arguments_continue(offset + untrimmed_line.len() as u32 + 1) {
                     self.continuation = Continuation::Certain;
                     self.comments_seen = self.cooker.comments.len();
                     return;
@@ -89,7 +89,7 @@ impl Prescanner<'_> {
         self.comments_seen = self.cooker.comments.len();
     }
 
-    fn in_constant(&self) -> bool {
+    fn is_in_constant(&self) -> bool {
         self.cooker.context != LexicalContext::Code
     }
 }

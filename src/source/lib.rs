@@ -36,8 +36,8 @@ pub use configuration::{Configuration, MacroOverride, MacroSetting};
 pub use dump::dump;
 pub use lookback::hollerith_length;
 pub use preprocess::{
-    BranchModel, BranchScope, HIDDEN_STATEMENT, LineRole, NamedCombinations, is_preprocessed, line_role,
-    paths_of_included,
+    BranchModel, BranchScope, LineRole, NamedCombinations, UNKNOWN_STATEMENT, include_candidates, is_preprocessed,
+    line_role,
 };
 pub use prescan::{FormChoice, HeaderChoice, PrescanOptions, prescan};
 pub use prescanned::{

@@ -18,7 +18,7 @@ pub(super) fn include_name(text: &[u8]) -> Option<&[u8]> {
 }
 
 /// Returns whether an apostrophe is the DEC marker before a record number, as in `read(10'irec)`.
-pub(super) fn is_record_sign(quote: u8, before: &[u8]) -> bool {
+pub(super) fn is_record_marker(quote: u8, before: &[u8]) -> bool {
     if quote != b'\'' || !before.last().is_some_and(|&byte| is_name_byte(byte)) {
         return false;
     }

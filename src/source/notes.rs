@@ -5,12 +5,12 @@ use super::span::Span;
 
 /// The maximum number of notes (problems found by the prescanner) that are stored for each kind. Further notes are only
 /// counted.
-const LIMIT: u32 = 20;
+const MAX_NOTES_PER_KIND: u32 = 20;
 
 /// The problems that the prescanner has collected so far.
 #[derive(Default)]
 pub(super) struct Notes {
-    kept: Vec<(Span, SourceNote)>,
+    stored: Vec<(Span, SourceNote)>,
     counts: [u32; 5],
     /// For each kind of note, the span of the first note that was dropped because of the limit.
     first_dropped: [Span; 5],
@@ -19,11 +19,11 @@ pub(super) struct Notes {
 impl Notes {
     /// Adds a note, or only counts it if its kind has reached the limit.
     pub(super) fn add(&mut self, span: Span, note: SourceNote) {
-        let Some(kind) = kind(&note) else { return self.kept.push((span, note)) };
+        let Some(kind) = counter_index(&note) else { return self.stored.push((span, note)) };
         self.counts[kind] += 1;
-        if self.counts[kind] <= LIMIT {
-            self.kept.push((span, note));
-        } else if self.counts[kind] == LIMIT + 1 {
+        if self.counts[kind] <= MAX_NOTES_PER_KIND {
+            self.stored.push((span, note));
+        } else if self.counts[kind] == MAX_NOTES_PER_KIND + 1 {
             self.first_dropped[kind] = span;
         }
     }
@@ -31,30 +31,30 @@ impl Notes {
     /// Returns the notes, plus one note per kind that counts the dropped notes.
     pub(super) fn finish(mut self) -> Vec<(Span, SourceNote)> {
         for (kind, &count) in self.counts.iter().enumerate() {
-            if count > LIMIT {
-                let dropped_count = count - LIMIT;
+            if count > MAX_NOTES_PER_KIND {
+                let dropped_count = count - MAX_NOTES_PER_KIND;
                 let span = self.first_dropped[kind];
-                self.kept.push((span, summary(kind, dropped_count)));
+                self.stored.push((span, dropped_summary(kind, dropped_count)));
             }
         }
-        self.kept
+        self.stored
     }
 }
 
 /// Returns the index of the counter for this kind of note. Returns `None` for kinds that need no limit, because their
 /// number is bounded by the number of files in the project.
-fn kind(note: &SourceNote) -> Option<usize> {
+fn counter_index(note: &SourceNote) -> Option<usize> {
     Some(match note {
         SourceNote::AmbiguousInclude { .. } => return None,
         SourceNote::NotIncluded { .. } => 0,
         SourceNote::FormGuessed { .. } | SourceNote::LineLengthGuessed { .. } => 1,
-        SourceNote::NotUnderstood { .. } => 2,
+        SourceNote::Malformed { .. } => 2,
         SourceNote::UnbalancedConditional { .. } => 3,
         SourceNote::Preprocessor { .. } => 4,
     })
 }
 
-fn summary(kind: usize, dropped_count: u32) -> SourceNote {
+fn dropped_summary(kind: usize, dropped_count: u32) -> SourceNote {
     match kind {
         0 => {
             SourceNote::NotIncluded { file: format!("{dropped_count} more files"), obstacle: IncludeObstacle::NotFound }
@@ -65,7 +65,7 @@ fn summary(kind: usize, dropped_count: u32) -> SourceNote {
         4 => {
             SourceNote::Preprocessor { reason: format!("{dropped_count} more preprocessor lines could not be parsed") }
         }
-        _ => SourceNote::NotUnderstood {
+        _ => SourceNote::Malformed {
             reason: format!("{dropped_count} more statements after this one could not be parsed"),
         },
     }

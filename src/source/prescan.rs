@@ -20,7 +20,7 @@ use super::comments::{is_conditional_line, is_directive};
 use super::configuration::Configuration;
 use super::cook::{Cooker, CookingEnd};
 use super::directives::split_sentinel;
-use super::form::{form_of_extension, guess_form, is_written_for_both_forms, may_be_in};
+use super::form::{form_compatibility, form_of_extension, guess_form, is_written_for_both_forms};
 use super::notes::Notes;
 use super::preprocess::Preprocessor;
 use super::prescanned::{Comment, Directive, IncludeObstacle, Prescanned, SourceForm, SourceNote};
@@ -50,7 +50,7 @@ pub struct HeaderChoice {
     /// The file that is used.
     pub path: PathBuf,
     /// The other files with the same name but different contents, nearest first.
-    pub rivals: Vec<PathBuf>,
+    pub alternatives: Vec<PathBuf>,
 }
 
 /// A function that searches the project for an included file of the given name.
@@ -68,9 +68,9 @@ pub struct PrescanOptions {
     /// Macros that are defined from the start, as `NAME` or `NAME=VALUE` (`-D`).
     pub defines: Vec<String>,
     /// Macros that are defined outside the file and expand to types.
-    pub types: Vec<String>,
+    pub type_macros: Vec<String>,
     /// The function that reads included files.
-    pub read: ReadFile,
+    pub read_file: ReadFile,
     /// The predicate that decides which files may be included.
     pub may_include: MayInclude,
     /// The search for included files that are in none of the include directories.
@@ -86,8 +86,8 @@ impl Default for PrescanOptions {
             fixed_line_length: Some(72),
             include_directories: Vec::new(),
             defines: Vec::new(),
-            types: Vec::new(),
-            read: Arc::new(|path: &Path| std::fs::read(path)),
+            type_macros: Vec::new(),
+            read_file: Arc::new(|path: &Path| std::fs::read(path)),
             may_include: Arc::new(|_: &Path| true),
             find_header: Arc::new(|_: &str| None),
             configuration: Configuration::default(),
@@ -128,7 +128,7 @@ pub(super) struct OpenedText {
 /// The reading position in one open file.
 pub(super) struct ScanFrame {
     /// The file's index in [`Prescanner::texts`].
-    pub text: usize,
+    pub text_index: usize,
     pub bytes: Rc<Vec<u8>>,
     pub base: u32,
     pub position: usize,
@@ -144,17 +144,17 @@ pub(super) struct ScanFrame {
     pub by_include_line: bool,
     /// Whether the end of the file has been processed. The frame stays on the stack if the file's last line includes
     /// another file that is still being read.
-    is_left: bool,
+    is_finished: bool,
     /// The number of conditionals that were open when the file was entered.
     pub conditionals_before: usize,
     /// Whether a C comment that began in a preprocessor directive or a header file is still open.
     pub in_c_comment: bool,
     /// Whether a backslash has joined the next line to a comment.
-    comment_goes_on: bool,
+    comment_continues: bool,
     /// Whether the file may contain C comments.
     pub has_c_comments: bool,
     /// Whether it is known that no C comment ends after `position`. This avoids repeated searches.
-    pub no_c_comment_ends: bool,
+    pub lacks_c_comment_end: bool,
 }
 
 impl ScanFrame {
@@ -173,8 +173,8 @@ impl ScanFrame {
     /// the comment was opened.
     pub(super) fn begin_c_comment(&mut self, bytes: &[u8]) -> bool {
         let rest = bytes.get(self.position..).unwrap_or_default();
-        self.in_c_comment = !self.no_c_comment_ends && memchr::memmem::find(rest, b"*/").is_some();
-        self.no_c_comment_ends |= !self.in_c_comment;
+        self.in_c_comment = !self.lacks_c_comment_end && memchr::memmem::find(rest, b"*/").is_some();
+        self.lacks_c_comment_end |= !self.in_c_comment;
         self.in_c_comment
     }
 }
@@ -203,7 +203,7 @@ pub(super) struct Prescanner<'o> {
     pub texts: Vec<OpenedText>,
     pub frames: Vec<ScanFrame>,
     /// A cache of included files by path: the contents, or the reason why the file cannot be included.
-    pub known_texts: HashMap<PathBuf, Result<Rc<Vec<u8>>, IncludeObstacle>>,
+    pub include_cache: HashMap<PathBuf, Result<Rc<Vec<u8>>, IncludeObstacle>>,
     /// The files that `#include` lines have requested, each with the span of its line.
     pub included_by_directive: Vec<(Vec<u8>, Span)>,
     /// The number of conditionals that were open when the current file was entered.
@@ -216,10 +216,10 @@ pub(super) struct Prescanner<'o> {
     /// later comments lie inside a statement.
     pub comments_seen: usize,
     /// The number of significant columns of the next line, if a backslash has joined it to the previous line.
-    pub spliced: Option<usize>,
+    pub spliced_columns: Option<usize>,
     /// In fixed form, the number of columns by which the last line of code is shorter than the line length, and the
     /// offset of its last byte.
-    pub short_line: (u32, u32),
+    pub line_padding: (u32, u32),
 }
 
 impl<'o> Prescanner<'o> {
@@ -233,14 +233,14 @@ impl<'o> Prescanner<'o> {
             preprocessor: Preprocessor::default(),
             texts: Vec::new(),
             frames: Vec::new(),
-            known_texts: HashMap::new(),
+            include_cache: HashMap::new(),
             included_by_directive: Vec::new(),
             conditionals_before: 0,
             included_bytes: 0,
             continuation: Continuation::None,
             comments_seen: 0,
-            spliced: None,
-            short_line: (0, 0),
+            spliced_columns: None,
+            line_padding: (0, 0),
         }
     }
 
@@ -261,12 +261,12 @@ impl<'o> Prescanner<'o> {
         };
         // In a text for both forms, a line that only fixed form accepts is a mistake and not evidence.
         let has_other_form = is_included
-            && may_be_in(other_form, &bytes) == (true, true)
+            && form_compatibility(other_form, &bytes) == (true, true)
             && !(other_form == SourceForm::Fixed && is_written_for_both_forms(&bytes));
         let form = if has_other_form { other_form } else { self.form };
         self.frames.push(ScanFrame {
             form,
-            text: self.texts.len(),
+            text_index: self.texts.len(),
             has_c_comments: memchr::memmem::find(&bytes, b"/*").is_some(),
             bytes: Rc::clone(&bytes),
             base,
@@ -274,11 +274,11 @@ impl<'o> Prescanner<'o> {
             line: 0,
             line_end,
             by_include_line,
-            is_left: false,
+            is_finished: false,
             conditionals_before: self.preprocessor.conditionals.len(),
             in_c_comment: false,
-            comment_goes_on: false,
-            no_c_comment_ends: false,
+            comment_continues: false,
+            lacks_c_comment_end: false,
         });
         self.texts.push(OpenedText { path, bytes, base });
     }
@@ -287,16 +287,16 @@ impl<'o> Prescanner<'o> {
     fn run(&mut self) {
         while let Some(mut frame) = self.frames.pop() {
             let bytes = Rc::clone(&frame.bytes);
-            self.preprocessor.enter(&self.texts[frame.text].path);
+            self.preprocessor.enter_file(&self.texts[frame.text_index].path);
             self.change_form(frame.form);
             self.conditionals_before = frame.conditionals_before;
             while frame.position < bytes.len() && !self.has_includes() {
-                self.line(&bytes, &mut frame);
+                self.scan_line(&bytes, &mut frame);
             }
             let is_done = frame.position >= bytes.len();
-            if is_done && !frame.is_left {
-                frame.is_left = true;
-                self.leave(&frame);
+            if is_done && !frame.is_finished {
+                frame.is_finished = true;
+                self.leave_file(&frame);
             }
             if !is_done || self.has_includes() {
                 self.frames.push(frame);
@@ -308,7 +308,7 @@ impl<'o> Prescanner<'o> {
     /// Switches to the source form of the next file. A statement cannot continue from one form into the other.
     fn change_form(&mut self, form: SourceForm) {
         if form != self.form {
-            self.flush_awaiting();
+            self.flush_pending_use();
             self.finish_fixed_statement();
             self.form = form;
             self.cooker.change_form(form);
@@ -320,86 +320,86 @@ impl<'o> Prescanner<'o> {
     }
 
     /// Processes the next line of a file.
-    fn line(&mut self, bytes: &[u8], frame: &mut ScanFrame) {
+    fn scan_line(&mut self, bytes: &[u8], frame: &mut ScanFrame) {
         let (line, offset) = frame.next_line(bytes);
         let Some(line) = self.after_c_comment(line, frame) else { return };
         // Text from an INCLUDE line is not preprocessed.
-        let ends_in_backslash = self.splice(&line).1 && !self.preprocessor.is_fypp && !frame.by_include_line;
-        if std::mem::take(&mut frame.comment_goes_on) && self.is_lost_in_comment(&line, offset) {
-            frame.comment_goes_on = ends_in_backslash;
+        let ends_in_backslash = self.strip_splice(&line).1 && !self.preprocessor.is_fypp && !frame.by_include_line;
+        if std::mem::take(&mut frame.comment_continues) && self.is_lost_in_comment(&line, offset) {
+            frame.comment_continues = ends_in_backslash;
             return;
         }
         let comments = self.cooker.comments.len();
-        let spliced = self.spliced.take();
+        let spliced = self.spliced_columns.take();
         if spliced.is_none() && self.preprocess(&line, offset, bytes, frame) {
             return;
         }
         let line = self.without_c_comments(line, bytes, frame);
-        let line = self.with_names_for_inline(line);
+        let line = self.replace_inline_expressions(line);
         match (self.form, spliced) {
-            (SourceForm::Fixed, None) => self.fixed_line(&line, offset),
+            (SourceForm::Fixed, None) => self.scan_fixed_line(&line, offset),
             (SourceForm::Fixed, Some(columns)) => {
-                self.fixed_text(&line, &line[..line.len().min(columns)], 0, columns, offset)
+                self.scan_fixed_text(&line, &line[..line.len().min(columns)], 0, columns, offset)
             }
-            (SourceForm::Free, None) => self.free_line(&line, offset),
-            (SourceForm::Free, Some(_)) => self.free_text(&line, 0, offset),
+            (SourceForm::Free, None) => self.scan_free_line(&line, offset),
+            (SourceForm::Free, Some(_)) => self.scan_free_text(&line, 0, offset),
         }
-        frame.comment_goes_on = ends_in_backslash && self.cooker.comments.len() > comments;
+        frame.comment_continues = ends_in_backslash && self.cooker.comments.len() > comments;
     }
 
     /// Handles the end of a file.
-    fn leave(&mut self, frame: &ScanFrame) {
+    fn leave_file(&mut self, frame: &ScanFrame) {
         self.close_conditionals(frame);
         if frame.by_include_line || self.frames.is_empty() {
-            self.flush_awaiting();
+            self.flush_pending_use();
             self.finish_fixed_statement();
         }
     }
 
     /// Ends the current statement and records its problems.
     pub(super) fn finish_statement(&mut self) {
-        self.flush_awaiting();
+        self.flush_pending_use();
         self.cooker.finish();
         self.continuation = Continuation::None;
-        for span in std::mem::take(&mut self.cooker.unterminated) {
+        for span in std::mem::take(&mut self.cooker.unterminated_constants) {
             let reason = "Character constant is not closed".to_owned();
-            self.notes.add(span, SourceNote::NotUnderstood { reason });
+            self.notes.add(span, SourceNote::Malformed { reason });
         }
     }
 
     /// Processes the statement text of one line, up to a trailing comment or continuation character.
     pub(super) fn feed(&mut self, text: &[u8], offset: u32) -> CookingEnd {
-        if self.cooker.awaiting || self.preprocessor.uses_macro(text) {
+        if self.cooker.awaits_arguments || self.preprocessor.uses_macro(text) {
             return self.feed_expanded(text, offset);
         }
         self.cook_line(text, offset)
     }
 
     /// Records a comment or directive line whose comment character is at `sign`.
-    pub(super) fn comment_line(&mut self, line: &[u8], sign: usize, offset: u32) {
+    pub(super) fn record_comment_line(&mut self, line: &[u8], sign: usize, offset: u32) {
         let span = Span::new(offset + sign as u32, offset + line.len() as u32);
-        let statements_before = self.cooker.started();
+        let statements_before = self.cooker.started_count();
         let parallel = split_sentinel(&line[sign..]).map(|(_, text)| text);
         // In fixed form any character may follow the sentinel, as the continuation mark.
         if is_directive(&line[sign..]) || parallel.is_some() && self.form == SourceForm::Fixed && sign == 0 {
             let expansion = parallel.and_then(|text| self.preprocessor.expansion(text));
             self.cooker.directives.push(Directive { span, statements_before, expansion });
         } else {
-            self.cooker.comments.push(Comment { span, statements_before, own_line: true });
+            self.cooker.comments.push(Comment { span, statements_before, has_own_line: true });
         }
     }
 
     /// Records a comment after code.
-    pub(super) fn trailing_comment(&mut self, line: &[u8], sign: usize, offset: u32) {
+    pub(super) fn record_trailing_comment(&mut self, line: &[u8], sign: usize, offset: u32) {
         let span = Span::new(offset + sign as u32, offset + line.len() as u32);
-        let statements_before = self.cooker.started();
-        self.cooker.comments.push(Comment { span, statements_before, own_line: false });
+        let statements_before = self.cooker.started_count();
+        self.cooker.comments.push(Comment { span, statements_before, has_own_line: false });
     }
 
     /// Marks the comments between a continuation line and the previous line of code as lying inside a statement.
-    pub(super) fn comments_lie_inside(&mut self) {
+    pub(super) fn mark_inner_comments(&mut self) {
         for comment in self.cooker.comments.iter_mut().skip(self.comments_seen) {
-            comment.own_line = false;
+            comment.has_own_line = false;
         }
         self.comments_seen = self.cooker.comments.len();
     }
@@ -411,7 +411,9 @@ impl<'o> Prescanner<'o> {
     }
 
     fn into_result(self) -> Prescanned {
-        let Prescanner { cooker, options, notes, preprocessor, texts, known_texts, root_form: form, .. } = self;
+        let Prescanner {
+            cooker, options, notes, preprocessor, texts, include_cache: known_texts, root_form: form, ..
+        } = self;
         drop(known_texts);
         let mut opened = texts.into_iter().map(|text| (text.path, Rc::unwrap_or_clone(text.bytes)));
         let mut texts = match opened.next() {
@@ -424,21 +426,21 @@ impl<'o> Prescanner<'o> {
         let mut statements = cooker.statements;
         for statement in &mut statements {
             let origins = &cooker.origins[statement.start as usize..statement.end as usize];
-            statement.span = texts.within_text(statement.span, origins);
+            statement.span = texts.clamp_to_text(statement.span, origins);
         }
         Prescanned {
             texts,
             form,
-            is_preprocessed: preprocessor.is_used,
+            is_preprocessed: preprocessor.is_preprocessed,
             is_fypp: preprocessor.is_fypp,
             columns: options.fixed_line_length,
-            types: options.types.iter().map(|name| name.to_ascii_lowercase()).collect(),
+            type_macros: options.type_macros.iter().map(|name| name.to_ascii_lowercase()).collect(),
             cooked: cooker.cooked,
             origins: cooker.origins,
             statements,
             comments: cooker.comments,
             directives: cooker.directives,
-            inactive: preprocessor.inactive,
+            inactive_spans: preprocessor.inactive_spans,
             conditionals: preprocessor.closed_conditionals,
             missing_includes: preprocessor.missing_includes,
             defaulted_macros: preprocessor.defaulted_macros,

@@ -73,7 +73,7 @@ pub struct LogicalStatement {
     /// Whether part of the statement comes from a macro expansion.
     pub from_macro: bool,
     /// Whether the fypp preprocessor generates part of the statement, so that the statement's effect is unknown.
-    pub hides: bool,
+    pub is_fypp_generated: bool,
 }
 
 /// A comment on a line of its own, or after code.
@@ -85,7 +85,7 @@ pub struct Comment {
     /// The number of statements in [`Prescanned::statements`] that *start* before the comment.
     pub statements_before: u32,
     /// Whether the comment has a line to itself and is not between the lines of a continued statement.
-    pub own_line: bool,
+    pub has_own_line: bool,
 }
 
 /// A directive line (`!$omp …`, `!$acc …`, `!dir$ …`, `!gcc$ …`, …). It is stored separately from comments, but not
@@ -106,7 +106,7 @@ pub enum IncludeObstacle {
     /// The file is not on the search path.
     NotFound,
     /// The file is hidden, or lies outside the directories from which source may be read.
-    OutOfBounds,
+    Forbidden,
     /// The file includes itself, directly or indirectly.
     IncludesItself,
     /// The limit on the number of included files has been reached.
@@ -120,7 +120,7 @@ impl IncludeObstacle {
     pub fn text(self) -> &'static str {
         match self {
             IncludeObstacle::NotFound => "not found",
-            IncludeObstacle::OutOfBounds => {
+            IncludeObstacle::Forbidden => {
                 "not read, because it is hidden, or outside the input paths, the -I directories and the project"
             }
             IncludeObstacle::IncludesItself => "includes itself",
@@ -146,7 +146,7 @@ pub enum SourceNote {
         /// The file name as written in the source.
         file: String,
         /// The files that are not used, nearest first. The list is empty if a template is used.
-        rivals: Vec<PathBuf>,
+        alternatives: Vec<PathBuf>,
     },
     /// F005: the detected source form differs from the form that the extension suggests.
     FormGuessed {
@@ -159,7 +159,7 @@ pub enum SourceNote {
         columns: u32,
     },
     /// F001: text that cannot form a statement, such as an unterminated character constant or stray bytes.
-    NotUnderstood {
+    Malformed {
         /// The explanation, as one sentence.
         reason: String,
     },
@@ -189,7 +189,7 @@ pub struct Prescanned {
     /// The number of significant columns in fixed form, or `None` for all.
     pub columns: Option<u32>,
     /// Macros that are defined outside the file and expand to types, in lower case.
-    pub types: Vec<String>,
+    pub type_macros: Vec<String>,
     /// The concatenated cooked text of all statements.
     pub cooked: Vec<u8>,
     /// For each byte of `cooked`, the source offset that it came from. Bytes from a macro expansion have the offset of
@@ -202,7 +202,7 @@ pub struct Prescanned {
     /// The directive lines in order.
     pub directives: Vec<Directive>,
     /// Source lines that lie in inactive branches of conditionals, as spans.
-    pub inactive: Vec<Span>,
+    pub inactive_spans: Vec<Span>,
     /// The preprocessor conditionals, each from its `#if` to its `#endif`.
     pub conditionals: Vec<Span>,
     /// Every include line whose file could not be read, with the name of the file. In contrast, `notes` reports each
@@ -218,7 +218,7 @@ pub struct Prescanned {
 impl Prescanned {
     /// Returns the source bytes of `span`, a part of `statement`, without continuation marks. Returns `None` if the
     /// span covers several lines and the statement uses a macro.
-    pub fn part_of(&self, statement: &LogicalStatement, span: Span) -> Option<Vec<u8>> {
+    pub fn statement_part(&self, statement: &LogicalStatement, span: Span) -> Option<Vec<u8>> {
         let bytes = self.texts.bytes(span);
         if memchr::memchr2(b'\n', b'\r', bytes).is_none() {
             return Some(bytes.to_vec());
@@ -240,7 +240,7 @@ impl Prescanned {
     fn is_in_ambiguous_include(&self, span: Span) -> bool {
         let path = |span: Span| &self.texts.text_at(span.start).path;
         let mut ambiguous = self.notes.iter().filter(|(_, note)| matches!(note, SourceNote::AmbiguousInclude { .. }));
-        !self.texts.in_root(span) && ambiguous.any(|(start, _)| path(*start) == path(span))
+        !self.texts.is_in_root(span) && ambiguous.any(|(start, _)| path(*start) == path(span))
     }
 
     /// Returns the cooked text of a statement.
@@ -256,6 +256,6 @@ impl Prescanned {
             return Span::new(start, start);
         }
         let origins = &self.origins[from as usize..to as usize];
-        self.texts.within_text(Span::new(start, origins[origins.len() - 1] + 1), origins)
+        self.texts.clamp_to_text(Span::new(start, origins[origins.len() - 1] + 1), origins)
     }
 }

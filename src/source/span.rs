@@ -155,7 +155,7 @@ impl SourceTexts {
     /// Adds each file of `other` that `self` does not contain yet.
     pub fn add_missing(&mut self, other: &SourceTexts) {
         for text in &other.texts {
-            if self.of_path(&text.path).is_none() {
+            if self.find_by_path(&text.path).is_none() {
                 self.add(text.path.clone(), text.bytes.clone());
             }
         }
@@ -163,8 +163,9 @@ impl SourceTexts {
 
     /// Returns a function that converts a span in `other` to the span of the same bytes in `self`. If `self` includes
     /// the file several times, the first copy is used. If `self` lacks the file, the span becomes empty.
-    pub fn translation<'o>(&self, other: &'o SourceTexts) -> impl Fn(Span) -> Span + use<'o> {
-        let bases: Vec<Option<u32>> = other.texts.iter().map(|text| Some(self.of_path(&text.path)?.base)).collect();
+    pub fn span_converter<'o>(&self, other: &'o SourceTexts) -> impl Fn(Span) -> Span + use<'o> {
+        let bases: Vec<Option<u32>> =
+            other.texts.iter().map(|text| Some(self.find_by_path(&text.path)?.base)).collect();
         move |span| {
             let index = other.index_at(span.start);
             let rebase = |offset: u32, base: u32| offset.saturating_sub(other.texts[index].base).saturating_add(base);
@@ -183,7 +184,7 @@ impl SourceTexts {
     }
 
     /// Returns the text of the file at `path`. If the file is included several times, returns the first copy.
-    pub fn of_path(&self, path: &Path) -> Option<&SourceText> {
+    pub fn find_by_path(&self, path: &Path) -> Option<&SourceText> {
         self.texts.iter().find(|text| text.path == path)
     }
 
@@ -199,7 +200,7 @@ impl SourceTexts {
 
     /// Truncates a span so that it stays in the file in which it begins. The new span ends at the last of `offsets`
     /// that lies in that file. This is needed because a statement may continue into an included file.
-    pub(super) fn within_text(&self, span: Span, offsets: &[u32]) -> Span {
+    pub(super) fn clamp_to_text(&self, span: Span, offsets: &[u32]) -> Span {
         if self.texts.len() == 1 {
             return span;
         }
@@ -212,7 +213,7 @@ impl SourceTexts {
     }
 
     /// Returns whether a span lies in the main file rather than in an included file.
-    pub fn in_root(&self, span: Span) -> bool {
+    pub fn is_in_root(&self, span: Span) -> bool {
         span.start as usize <= self.root().bytes.len()
     }
 

@@ -6,7 +6,7 @@
 use std::collections::HashMap;
 use std::path::PathBuf;
 
-use camfort_diagnostics::edit::{LineInsertion, wrapped};
+use camfort_diagnostics::edit::{LineInsertion, wrap_insertions};
 use camfort_diagnostics::{Finding, Location, Rule};
 use camfort_math::region::DecodedIndex;
 use camfort_project::analysis::{Analysis, Context};
@@ -14,12 +14,14 @@ use camfort_project::workspace::{FileView, SummaryLookup, analyse_branches};
 use camfort_source::{LineColumn, SourceForm, SourceTexts, Span};
 use camfort_syntax::{Tree, UnitId, UnitKind};
 
-use super::attach::{Attached, RegionScopes, RegionSource, Specifications, mentioned, span_of, whole_span};
-use super::check::{CheckInput, CheckOptions, CheckRequest, Require, check, offsets};
-use super::computations::{Computation, FileFunctions};
+use super::attach::{
+    AttachedSpecification, RegionScopes, RegionSource, Specifications, span_of, visit_region_variables, whole_span,
+};
+use super::check::{CheckInput, CheckOptions, CheckRequest, Require, check, offsets_text};
+use super::computations::{Computation, FileReadSummaries};
 use super::infer::{Inference, InferredComputation, insertions};
 use super::spec::{Region, SpecificationText};
-use super::{Depth, StencilOptions, Stencils, attach, summarise};
+use super::{AnalysisDepth, StencilOptions, Stencils, attach, summarise};
 
 /// The options of `Assist`, the stencil analysis for editors.
 #[derive(Clone, Debug)]
@@ -44,7 +46,7 @@ pub struct AssistOutcome {
     /// Every mention of a region variable in the input file.
     pub regions: Vec<RegionMention>,
     /// The first and last line of each multi-line statement and specification, in source order.
-    pub blocks: Vec<(u32, u32)>,
+    pub foldable_ranges: Vec<(u32, u32)>,
     /// Whether the file is in fixed form.
     pub is_fixed_form: bool,
 }
@@ -66,18 +68,20 @@ impl AssistOutcome {
                 computation.insertions.clear();
             }
         }
-        add_new(&mut self.computations, other_outcome.computations, |computation| computation.location.start);
-        add_new(&mut self.specifications, other_outcome.specifications, |specification| specification.location.start);
-        add_new(&mut self.regions, other_outcome.regions, |mention| mention.location.start);
-        self.blocks.extend(other_outcome.blocks);
-        self.blocks.sort_unstable();
-        self.blocks.dedup_by_key(|(first, _)| *first);
+        merge_by_position(&mut self.computations, other_outcome.computations, |computation| computation.location.start);
+        merge_by_position(&mut self.specifications, other_outcome.specifications, |specification| {
+            specification.location.start
+        });
+        merge_by_position(&mut self.regions, other_outcome.regions, |mention| mention.location.start);
+        self.foldable_ranges.extend(other_outcome.foldable_ranges);
+        self.foldable_ranges.sort_unstable();
+        self.foldable_ranges.dedup_by_key(|(first, _)| *first);
     }
 }
 
 /// Inserts the items of `new_items` into `items`, which is sorted by position. An item is skipped if `items` already has
 /// an item at the same position.
-fn add_new<T>(items: &mut Vec<T>, new_items: Vec<T>, position: fn(&T) -> LineColumn) {
+fn merge_by_position<T>(items: &mut Vec<T>, new_items: Vec<T>, position: fn(&T) -> LineColumn) {
     for item in new_items {
         if let Err(index) = items.binary_search_by_key(&position(&item), position) {
             items.insert(index, item);
@@ -175,7 +179,7 @@ impl Analysis for Assist {
     /// Empty, because this analysis reports the same rules as `check`.
     const RULES: &'static [&'static Rule] = &[];
     type Options = AssistOptions;
-    type Summary = FileFunctions;
+    type Summary = FileReadSummaries;
     type Outcome = AssistOutcome;
 
     fn new(options: AssistOptions) -> Self {
@@ -183,18 +187,18 @@ impl Analysis for Assist {
         Assist { stencils: Stencils::new(stencils), require, marker, line_length }
     }
 
-    fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileFunctions>) -> FileFunctions {
+    fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
         summarise(view, summaries)
     }
 
-    fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileFunctions>) -> AssistOutcome {
-        let file = self.stencils.file(view, context, Depth::Inference);
+    fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> AssistOutcome {
+        let file = self.stencils.analyse_file(view, context, AnalysisDepth::Inference);
         let request = CheckRequest {
             require: self.require,
             registry: self.stencils.options.rules,
             levels: &self.stencils.options.levels,
-            is_checked_itself: &|included| context.project.is_given(included),
-            only: None,
+            is_input_file: &|included| context.project.contains_file(included),
+            filter: None,
         };
         let scopes = file.scopes();
         let input = file.check_input(&scopes);
@@ -203,7 +207,7 @@ impl Analysis for Assist {
         self.stencils.options.levels.apply(&mut findings);
         let tree = view.tree();
         let lines = |inference: &Inference| {
-            wrapped(insertions(tree, inference, &checked.covered, self.marker), self.line_length)
+            wrap_insertions(insertions(tree, inference, &checked.covered, self.marker), self.line_length)
         };
         AssistOutcome {
             findings,
@@ -212,10 +216,10 @@ impl Analysis for Assist {
                 .specifications
                 .attached
                 .iter()
-                .filter_map(|attached| written(input, attached))
+                .filter_map(|attached| written_specification(input, attached))
                 .collect(),
             regions: region_mentions(input.scopes, input.specifications),
-            blocks: blocks(tree, input.specifications),
+            foldable_ranges: foldable_ranges(tree, input.specifications),
             is_fixed_form: tree.source.form == SourceForm::Fixed,
         }
     }
@@ -236,8 +240,8 @@ impl Assist {
     }
 
     /// Returns the mentions of region variables in the input file, without analysing its computations.
-    pub fn regions(&self, view: &FileView<'_>, context: &Context<'_, FileFunctions>) -> Vec<RegionMention> {
-        let file = self.stencils.comments(view, context);
+    pub fn regions(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> Vec<RegionMention> {
+        let file = self.stencils.read_comments(view, context);
         let scopes = file.scopes();
         let input = file.check_input(&scopes);
         region_mentions(&scopes, input.specifications)
@@ -250,12 +254,12 @@ fn computations(input: CheckInput<'_>, lines: impl Fn(&Inference) -> Vec<LineIns
     let inferred: HashMap<_, &InferredComputation> =
         input.inference.computations.iter().map(|computation| (computation.statement, computation)).collect();
     let is_in_input_file =
-        |computation: &&Computation| tree.source.texts.in_root(tree.statements[computation.statement].span);
+        |computation: &&Computation| tree.source.texts.is_in_root(tree.statements[computation.statement].span);
     let assisted = |computation: &Computation| {
         let inferred = inferred.get(&computation.statement).copied();
         let single_inference = Inference { computations: inferred.cloned().into_iter().collect() };
         AssistedComputation {
-            location: input.place_of(computation.statement),
+            location: input.statement_location(computation.statement),
             unit: tree.unit_path(computation.unit),
             arrays: arrays(&tree.source.texts, computation, inferred),
             insertions: lines(&single_inference),
@@ -290,7 +294,7 @@ fn arrays(
             let reads = access.reads.iter().map(|read| AssistedRead {
                 location: Location::from_span(texts, read.span),
                 offsets: read.offsets.iter().map(|&index| DecodedIndex::decode(index?).offset()).collect(),
-                text: offsets(&access.constant_names, &read.offsets),
+                text: offsets_text(&access.constant_names, &read.offsets),
             });
             AssistedArray {
                 name: access.spelling.clone(),
@@ -301,7 +305,7 @@ fn arrays(
             }
         }
         Err(undescribed) => {
-            let undescribed: &super::computations::Undescribed = undescribed;
+            let undescribed: &super::computations::UndescribedArray = undescribed;
             AssistedArray {
                 name: undescribed.spelling.clone(),
                 reads: Vec::new(),
@@ -315,13 +319,13 @@ fn arrays(
 }
 
 /// Converts an attached specification for display, or returns `None` if it is not in the input file.
-fn written(input: CheckInput<'_>, attached: &Attached) -> Option<WrittenSpecification> {
+fn written_specification(input: CheckInput<'_>, attached: &AttachedSpecification) -> Option<WrittenSpecification> {
     let texts = &input.scopes.tree.source.texts;
     let span = whole_span(&attached.text);
-    texts.in_root(span).then(|| WrittenSpecification {
+    texts.is_in_root(span).then(|| WrittenSpecification {
         location: Location::from_span(texts, span),
         text: one_line(&attached.text),
-        statement: input.place_of(attached.statement),
+        statement: input.statement_location(attached.statement),
         arrays: attached.specification.variables.iter().map(super::spec::SpelledName::key).collect(),
     })
 }
@@ -338,13 +342,13 @@ fn region_mentions(scopes: &RegionScopes<'_>, specifications: &Specifications) -
     let mut mentions = Vec::new();
     for attached in &specifications.attached {
         let site = (&attached.text, attached.unit, attached.order);
-        uses(scopes, &attached.specification.region, site, &mut mentions);
+        collect_uses(scopes, &attached.specification.region, site, &mut mentions);
     }
     for (declared, _) in specifications.regions.all() {
         let site = (&declared.text, declared.unit, declared.order);
-        uses(scopes, &declared.declaration.region, site, &mut mentions);
+        collect_uses(scopes, &declared.declaration.region, site, &mut mentions);
         let location = Location::from_span(texts, declared.name_span());
-        let variable = own_variable(scopes.tree, declared);
+        let variable = local_region_variable(scopes.tree, declared);
         mentions.push(RegionMention { variable, file: location.path.clone(), location, is_declaration: true });
     }
     mentions.retain(|mention| mention.location.path == texts.root().path);
@@ -354,7 +358,7 @@ fn region_mentions(scopes: &RegionScopes<'_>, specifications: &Specifications) -
 
 /// Collects the uses of region variables in a region expression. The variables are resolved from the expression's
 /// program unit and from the number of specification comments that precede the expression.
-fn uses(
+fn collect_uses(
     scopes: &RegionScopes<'_>,
     region: &Region,
     (text, unit, order): (&SpecificationText, Option<UnitId>, usize),
@@ -362,12 +366,12 @@ fn uses(
 ) {
     let texts = &scopes.tree.source.texts;
     let sources: HashMap<String, RegionSource<'_>> = scopes.sources(region, unit, order).into_iter().collect();
-    mentioned(region, &mut |name| {
+    visit_region_variables(region, &mut |name| {
         let key = name.key();
         let declared = match sources.get(&key) {
-            Some(RegionSource::Here(declared)) => {
+            Some(RegionSource::ThisFile(declared)) => {
                 let file = Location::from_span(texts, declared.name_span()).path;
-                Some((own_variable(scopes.tree, declared), file))
+                Some((local_region_variable(scopes.tree, declared), file))
             }
             Some(RegionSource::Module(module)) => {
                 let file = scopes.resolved.file_of_module(module);
@@ -383,7 +387,7 @@ fn uses(
 }
 
 /// Returns the identity of a region variable that is declared in this file.
-fn own_variable(tree: &Tree, declared: &attach::DeclaredRegion) -> RegionVariable {
+fn local_region_variable(tree: &Tree, declared: &attach::DeclaredRegion) -> RegionVariable {
     let module = declared.unit.filter(|unit| tree.units[*unit].kind == UnitKind::Module);
     let scope = match module {
         Some(unit) => tree.unit_path(unit).to_ascii_lowercase(),
@@ -396,7 +400,7 @@ fn own_variable(tree: &Tree, declared: &attach::DeclaredRegion) -> RegionVariabl
 }
 
 /// Returns the first and last line of each multi-line statement and specification in the input file.
-fn blocks(tree: &Tree, specifications: &Specifications) -> Vec<(u32, u32)> {
+fn foldable_ranges(tree: &Tree, specifications: &Specifications) -> Vec<(u32, u32)> {
     let texts = &tree.source.texts;
     let statements = tree.source.statements.iter().map(|statement| statement.span);
     let attached = specifications.attached.iter().map(|attached| whole_span(&attached.text));
@@ -405,7 +409,7 @@ fn blocks(tree: &Tree, specifications: &Specifications) -> Vec<(u32, u32)> {
         let (_, start, end) = texts.locate(span);
         (start.line, end.line)
     };
-    let spans = statements.chain(attached).chain(declared).filter(|span| texts.in_root(*span));
+    let spans = statements.chain(attached).chain(declared).filter(|span| texts.is_in_root(*span));
     let mut blocks: Vec<(u32, u32)> = spans.map(lines).filter(|(first, last)| first < last).collect();
     blocks.sort_unstable();
     blocks

@@ -2,41 +2,41 @@
 
 use std::collections::BTreeMap;
 
-use camfort_diagnostics::counts::{Additive, counted, table};
+use camfort_diagnostics::counts::{Additive, count_table, counted};
 
-use super::infer::{Inference, Reason, Unspecified};
+use super::infer::{Inference, Reason, UnspecifiedArray};
 use crate::SpecificationVerdicts;
 
 /// The numbers of specifications that `check` reports in its summary.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct CheckCounts {
     /// The number of specifications in comments.
-    pub checked: usize,
+    pub checked_count: usize,
     /// The number of specifications that hold.
-    pub holding: usize,
+    pub holding_count: usize,
 }
 
 impl Additive for CheckCounts {
     fn add(&mut self, other: &Self) {
-        self.checked += other.checked;
-        self.holding += other.holding;
+        self.checked_count += other.checked_count;
+        self.holding_count += other.holding_count;
     }
 }
 
 impl From<SpecificationVerdicts> for CheckCounts {
     fn from(verdicts: SpecificationVerdicts) -> Self {
-        CheckCounts { checked: verdicts.specifications, holding: verdicts.holding }
+        CheckCounts { checked_count: verdicts.specification_count, holding_count: verdicts.holding_count }
     }
 }
 
 impl CheckCounts {
     /// Returns a summary such as `12 specifications, 9 hold`.
-    pub fn sentence(&self) -> String {
-        let specifications = counted(self.checked, "specification");
-        match self.checked {
+    pub fn summary(&self) -> String {
+        let specifications = counted(self.checked_count, "specification");
+        match self.checked_count {
             0 => specifications,
-            checked if checked == self.holding => format!("{specifications}, all hold"),
-            _ => format!("{specifications}, {} hold", self.holding),
+            checked if checked == self.holding_count => format!("{specifications}, all hold"),
+            _ => format!("{specifications}, {} hold", self.holding_count),
         }
     }
 }
@@ -54,7 +54,7 @@ pub struct InferenceCounts {
     /// The number of computations in which no index is non-linear, read from an array or computed by a function.
     linear_computations: usize,
     /// The number of computations that are not annotated because they read no neighbour.
-    left_alone: usize,
+    skipped_computations: usize,
     /// The number of inferred specification lines.
     specifications: usize,
     /// The number of arrays without a specification, for each reason.
@@ -70,7 +70,7 @@ impl Additive for InferenceCounts {
         self.fully_specified += other.fully_specified;
         self.linear_computations += other.linear_computations;
         self.specifications += other.specifications;
-        self.left_alone += other.left_alone;
+        self.skipped_computations += other.skipped_computations;
         self.insertions += other.insertions;
         for (&reason, count) in &other.unspecified {
             *self.unspecified.entry(reason).or_default() += count;
@@ -94,7 +94,7 @@ impl InferenceCounts {
                 .count(),
             fully_specified: computations
                 .iter()
-                .filter(|computation| computation.unspecified.iter().all(is_shapeless))
+                .filter(|computation| computation.unspecified.iter().all(has_only_fixed_indices))
                 .count(),
             linear_computations: computations
                 .iter()
@@ -102,23 +102,23 @@ impl InferenceCounts {
                 .count(),
             specifications: computations.iter().map(|computation| computation.specifications.len()).sum(),
             unspecified,
-            left_alone: computations.iter().filter(|computation| computation.is_left_alone).count(),
+            skipped_computations: computations.iter().filter(|computation| computation.is_skipped).count(),
             insertions: 0,
         }
     }
 
     /// Returns a summary such as `12 specifications for 9 of 10 array computations`.
-    pub fn sentence(&self) -> String {
+    pub fn summary(&self) -> String {
         let total = counted(self.computations, "array computation");
         format!("{} for {} of {total}", counted(self.specifications, "specification"), self.specified_computations)
     }
 
     /// Returns the lines that account for the remaining computations, and for the arrays without a specification.
-    pub fn omissions(&self, shows_reasons: bool) -> String {
-        let remaining_count = self.computations - self.specified_computations - self.left_alone;
+    pub fn omissions_text(&self, shows_reasons: bool) -> String {
+        let remaining_count = self.computations - self.specified_computations - self.skipped_computations;
         let hint = if shows_reasons { "" } else { " (--report --why gives the reasons)" };
         let lines = [
-            (self.left_alone, "pointwise computation", "left alone", " (--all annotates these too)"),
+            (self.skipped_computations, "pointwise computation", "left alone", " (--all annotates these too)"),
             (remaining_count, "other computation", "without any specification", ""),
             (self.unspecified.values().sum(), "array", "without a specification, over all computations", hint),
         ];
@@ -128,7 +128,7 @@ impl InferenceCounts {
 
     /// Formats the percentage of computations that have a specification for every array. Returns an empty string if
     /// there are no computations.
-    pub fn shares(&self) -> String {
+    pub fn coverage_text(&self) -> String {
         let share = |denominator: usize| 100.0 * self.fully_specified as f64 / denominator.max(1) as f64;
         match self.computations {
             0 => String::new(),
@@ -143,17 +143,17 @@ impl InferenceCounts {
     }
 
     /// Formats the number of arrays without a specification for each reason, the most frequent first.
-    pub fn table(&self) -> String {
+    pub fn reason_table(&self) -> String {
         let reasons = self.unspecified.iter().map(|(reason, &count)| (count, reason.name(), reason.explanation()));
-        table("array", " without a specification", reasons.collect())
+        count_table("array", " without a specification", reasons.collect())
     }
 }
 
 /// Returns whether an array lacks a specification because it is read only at fixed indices, and so is not a stencil.
-fn is_shapeless(array: &Unspecified) -> bool {
+fn has_only_fixed_indices(array: &UnspecifiedArray) -> bool {
     array.reason == Reason::AbsoluteOnly
 }
 
-fn is_not_linear(array: &Unspecified) -> bool {
+fn is_not_linear(array: &UnspecifiedArray) -> bool {
     matches!(array.reason, Reason::IndirectIndex | Reason::NonNeighbourIndex)
 }

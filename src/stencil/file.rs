@@ -6,11 +6,11 @@ use std::path::Path;
 use camfort_diagnostics::{Levels, Registry};
 use camfort_project::analysis::Context;
 use camfort_project::workspace::{FileView, SummaryLookup};
-use camfort_solve::{DecisionProcedure, Memo, Solver};
+use camfort_solve::{AnswerCache, DecisionProcedure, Solver};
 
 use super::attach::{self, ModuleRegions, RegionScopes, RegionsByFile, Specifications};
-use super::check::{CheckInput, as_specified};
-use super::computations::{self, Computation, FileFunctions, Library};
+use super::check::{CheckInput, describe_as_specified};
+use super::computations::{self, Computation, FileReadSummaries, SummaryLibrary};
 use super::infer::{self, DraftCache, Inference, InferenceOptions, Language};
 use super::rules;
 
@@ -54,7 +54,7 @@ impl Default for StencilOptions {
 }
 
 impl StencilOptions {
-    fn inference(&self) -> InferenceOptions {
+    fn inference_options(&self) -> InferenceOptions {
         InferenceOptions {
             language: Language { paper: self.paper, fixed: self.fixed },
             nontrivial: self.nontrivial,
@@ -66,7 +66,7 @@ impl StencilOptions {
 
 /// How much of a file to analyse for array computations.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Depth {
+pub enum AnalysisDepth {
     /// The computations of the program units that hold a specification.
     Specified,
     /// All computations, with their inferred specifications.
@@ -78,60 +78,65 @@ pub enum Depth {
 pub struct Stencils {
     /// The options of the run.
     pub options: StencilOptions,
-    decided: Memo,
+    solver_cache: AnswerCache,
     drafts: DraftCache,
     regions: RegionsByFile,
 }
 
 /// Supplies the read summaries of the procedures in other files.
-impl Library for SummaryLookup<'_, FileFunctions> {
-    fn functions_of(&self, file: &Path) -> Option<std::sync::Arc<FileFunctions>> {
-        self.of_file(file)
+impl SummaryLibrary for SummaryLookup<'_, FileReadSummaries> {
+    fn file_summaries(&self, file: &Path) -> Option<std::sync::Arc<FileReadSummaries>> {
+        self.file_summary(file)
     }
 }
 
 /// Returns the read summaries of a file's procedures, for use by other files.
-pub fn summarise(view: &FileView<'_>, summaries: &SummaryLookup<'_, FileFunctions>) -> FileFunctions {
-    computations::file_functions(view.tree(), view.names(), summaries)
+pub fn summarise(view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
+    computations::file_summaries(view.tree(), view.names(), summaries)
 }
 
 impl Stencils {
     /// Creates the state with empty caches.
     pub fn new(options: StencilOptions) -> Self {
-        Stencils { options, decided: Memo::default(), drafts: DraftCache::default(), regions: RegionsByFile::default() }
+        Stencils {
+            options,
+            solver_cache: AnswerCache::default(),
+            drafts: DraftCache::default(),
+            regions: RegionsByFile::default(),
+        }
     }
 
     /// Returns a solver that uses the run's cache.
     pub fn solver(&self) -> impl Solver + '_ {
-        self.decided.before(self.options.solver.solver())
+        self.solver_cache.wrap(self.options.solver.solver())
     }
 
-    /// Finds the specification comments of a file, and the array computations that the `Depth` argument selects.
-    pub fn file<'v>(
+    /// Finds the specification comments of a file, and the array computations that the `AnalysisDepth` argument selects.
+    pub fn analyse_file<'v>(
         &'v self,
         view: &'v FileView<'v>,
-        context: &'v Context<'_, FileFunctions>,
-        depth: Depth,
+        context: &'v Context<'_, FileReadSummaries>,
+        depth: AnalysisDepth,
     ) -> StencilFile<'v> {
         let (tree, names) = (view.tree(), view.names());
         let modules = ModuleRegions::new(context.project, &self.regions);
-        let specifications = attach::specifications(tree, names, modules);
+        let specifications = attach::find_specifications(tree, names, modules);
         let specified_statements: BTreeSet<_> =
             specifications.attached.iter().map(|attached| attached.statement).collect();
         let (paper, library) = (self.options.paper, &context.summaries);
         let (computations, inference) = match depth {
-            Depth::Specified => (
+            AnalysisDepth::Specified => (
                 computations::specified_computations(tree, names, paper, &specified_statements, library),
                 Inference::default(),
             ),
-            Depth::Inference => {
+            AnalysisDepth::Inference => {
                 let computations = computations::computations(tree, names, paper, &specified_statements, library);
-                let inference = infer::infer(tree, &computations, self.options.inference(), &self.drafts);
+                let inference = infer::infer(tree, &computations, self.options.inference_options(), &self.drafts);
                 (computations, inference)
             }
         };
         let mut file = StencilFile { view, modules, specifications, computations, inference, paper };
-        let descriptions = as_specified(file.check_input(&file.scopes()));
+        let descriptions = describe_as_specified(file.check_input(&file.scopes()));
         for ((statement, array), description) in descriptions {
             let index = file.computations.partition_point(|computation| computation.statement < statement);
             file.computations[index].arrays[array] = description;
@@ -140,9 +145,13 @@ impl Stencils {
     }
 
     /// Finds the specification comments of a file, without analysing its computations.
-    pub fn comments<'v>(&'v self, view: &'v FileView<'v>, context: &'v Context<'_, FileFunctions>) -> StencilFile<'v> {
+    pub fn read_comments<'v>(
+        &'v self,
+        view: &'v FileView<'v>,
+        context: &'v Context<'_, FileReadSummaries>,
+    ) -> StencilFile<'v> {
         let modules = ModuleRegions::new(context.project, &self.regions);
-        let specifications = attach::specifications(view.tree(), view.names(), modules);
+        let specifications = attach::find_specifications(view.tree(), view.names(), modules);
         let (computations, inference) = (Vec::new(), Inference::default());
         StencilFile { view, modules, specifications, computations, inference, paper: self.options.paper }
     }

@@ -1,6 +1,6 @@
 //! Indices and index ranges as JSON records.
 
-use camfort_math::region::{Component, DecodedIndex, Direction, Interval, IntervalScheme, SOME_FIXED};
+use camfort_math::region::{Component, DecodedIndex, Direction, Interval, IntervalScheme, UNKNOWN_FIXED};
 use serde::Serialize;
 
 use super::computations::{ConstantNames, Offsets};
@@ -86,7 +86,7 @@ fn fixed_record(dimension: usize, code: i64, names: &ConstantNames) -> FixedReco
 /// Converts a product of intervals to JSON records, one per dimension.
 pub(super) fn range_records(scheme: &IntervalScheme, names: &ConstantNames) -> Vec<RangeRecord> {
     let record = |(dimension, component): (usize, &Component<Interval>)| match component {
-        Component::Every => RangeRecord::Every(()),
+        Component::Unconstrained => RangeRecord::Every(()),
         Component::Within(interval) => range_record(dimension, interval, names),
     };
     scheme.components.iter().enumerate().map(record).collect()
@@ -99,7 +99,7 @@ fn range_record(dimension: usize, interval: &Interval, names: &ConstantNames) ->
         Some(Direction::Along(target_dimension)) => RangeRecord::Along { offsets, along: target_dimension },
         Some(Direction::Free) => RangeRecord::Free { offsets, free: true },
         None => {
-            let code = interval.fixed().and_then(DecodedIndex::code).unwrap_or(SOME_FIXED);
+            let code = interval.fixed_index().and_then(DecodedIndex::encode).unwrap_or(UNKNOWN_FIXED);
             RangeRecord::Fixed { fixed: fixed_record(dimension, code, names) }
         }
     }

@@ -44,5 +44,5 @@ mod timeout;
 pub use assist::{Assist, AssistOptions, AssistOutcome};
 pub use check::{Check, CheckOptions, CheckOutcome, SpecificationVerdicts};
 pub use counts::{CheckCounts, InferenceCounts};
-pub use file::{Depth, StencilFile, StencilOptions, Stencils, summarise};
+pub use file::{AnalysisDepth, StencilFile, StencilOptions, Stencils, summarise};
 pub use infer::{Infer, InferOptions, InferOutcome};

@@ -1,6 +1,6 @@
 //! Checks that the schemas in `docs` match the record types.
 
-use camfort_diagnostics::documented::{assert_made_from, schema_of};
+use camfort_diagnostics::documented::{assert_up_to_date, schema_of};
 use camfort_diagnostics::render::json::{FileRecord, FindingRecord, VERSION};
 use schemars::JsonSchema;
 
@@ -31,6 +31,6 @@ struct CheckDocument<'d> {
 
 #[test]
 fn the_documented_schemas_are_those_of_the_records() {
-    assert_made_from("schemas/infer.schema.json", &schema_of::<InferDocument<'_>>());
-    assert_made_from("schemas/check.schema.json", &schema_of::<CheckDocument<'_>>());
+    assert_up_to_date("schemas/infer.schema.json", &schema_of::<InferDocument<'_>>());
+    assert_up_to_date("schemas/check.schema.json", &schema_of::<CheckDocument<'_>>());
 }

@@ -6,7 +6,7 @@ use camfort_project::workspace::{FileView, SummaryLookup};
 use rustc_hash::FxHashSet;
 
 use super::{Assignment, FileSurvey, survey};
-use camfort_stencil::computations::{self, FileFunctions};
+use camfort_stencil::computations::{self, FileReadSummaries};
 use camfort_stencil::summarise;
 
 /// The options of `survey`.
@@ -26,20 +26,20 @@ impl Analysis for Survey {
     const NAME: &'static str = "survey";
     const RULES: &'static [&'static Rule] = &[];
     type Options = SurveyOptions;
-    type Summary = FileFunctions;
+    type Summary = FileReadSummaries;
     type Outcome = FileSurvey;
 
     fn new(options: SurveyOptions) -> Self {
         Survey { options }
     }
 
-    fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileFunctions>) -> FileFunctions {
+    fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
         summarise(view, summaries)
     }
 
-    fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileFunctions>) -> FileSurvey {
+    fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> FileSurvey {
         let (tree, names) = (view.tree(), view.names());
-        let computations = computations::formed_computations(tree, names, self.options.paper, &context.summaries);
+        let computations = computations::survey_computations(tree, names, self.options.paper, &context.summaries);
         survey(tree, view.bytes(), &computations, self.options.paper)
     }
 

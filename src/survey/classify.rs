@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::class::{Category, LeftClass, Relation, Reuse, RightClass};
 use super::pattern::{self, OffsetVector};
-use camfort_stencil::computations::{Axis, FormedRead, IndexForm};
+use camfort_stencil::computations::{Axis, IndexForm, SurveyRead};
 
 /// The induction variable or section that a subscript varies with, and its factor, such as `i` and 2 for `2*i+1`.
 /// Subscripts with different factors count as unrelated, as in `b(i) = a(2*i)`.
-type Scan = (Axis, i64);
+type ScaledAxis = (Axis, i64);
 
 /// The classification of the reads of one array.
 #[derive(Clone, Debug)]
@@ -24,32 +24,32 @@ pub(super) struct ReadClasses {
 pub(super) fn left_class(left: Option<&[IndexForm]>) -> LeftClass {
     let Some(indices) = left else { return LeftClass::Variable };
     let is_bare = |index: &IndexForm| matches!(index, IndexForm::Neighbour(_, 0));
-    match Forms::new(indices) {
-        Forms { other: true, .. } => LeftClass::Other,
-        Forms { affine: true, absolute: false, .. } => LeftClass::Affine,
-        Forms { affine: true, absolute: true, .. } => LeftClass::AffineAbsolute,
-        Forms { neighbour: true, absolute: true, .. } => LeftClass::NeighbourhoodAbsolute,
-        Forms { neighbour: true, .. } if indices.iter().all(is_bare) => LeftClass::InductionVariables,
-        Forms { neighbour: true, .. } => LeftClass::Neighbourhood,
-        Forms { .. } => LeftClass::Absolute,
+    match PresentForms::new(indices) {
+        PresentForms { other: true, .. } => LeftClass::Other,
+        PresentForms { affine: true, absolute: false, .. } => LeftClass::Affine,
+        PresentForms { affine: true, absolute: true, .. } => LeftClass::AffineAbsolute,
+        PresentForms { neighbour: true, absolute: true, .. } => LeftClass::NeighbourhoodAbsolute,
+        PresentForms { neighbour: true, .. } if indices.iter().all(is_bare) => LeftClass::InductionVariables,
+        PresentForms { neighbour: true, .. } => LeftClass::Neighbourhood,
+        PresentForms { .. } => LeftClass::Absolute,
     }
 }
 
 /// Returns the class of the reads of one array.
-pub(super) fn right_class(reads: &[FormedRead]) -> RightClass {
-    match Forms::new(reads.iter().flat_map(|read| &read.indices)) {
-        Forms { other: true, .. } => RightClass::Other,
-        Forms { affine: true, absolute: false, .. } => RightClass::Affine,
-        Forms { affine: true, absolute: true, .. } => RightClass::AffineAbsolute,
-        Forms { neighbour: true, absolute: false, .. } => RightClass::Neighbourhood,
-        Forms { neighbour: true, absolute: true, .. } => RightClass::NeighbourhoodAbsolute,
-        Forms { .. } => RightClass::Absolute,
+pub(super) fn right_class(reads: &[SurveyRead]) -> RightClass {
+    match PresentForms::new(reads.iter().flat_map(|read| &read.indices)) {
+        PresentForms { other: true, .. } => RightClass::Other,
+        PresentForms { affine: true, absolute: false, .. } => RightClass::Affine,
+        PresentForms { affine: true, absolute: true, .. } => RightClass::AffineAbsolute,
+        PresentForms { neighbour: true, absolute: false, .. } => RightClass::Neighbourhood,
+        PresentForms { neighbour: true, absolute: true, .. } => RightClass::NeighbourhoodAbsolute,
+        PresentForms { .. } => RightClass::Absolute,
     }
 }
 
 /// Classifies the reads of one array relative to the left side. If `is_array` is false, the name may be a function, and
 /// the reads are not classified further.
-pub(super) fn classify(left: Option<&[IndexForm]>, reads: &[FormedRead], is_array: bool) -> ReadClasses {
+pub(super) fn classify(left: Option<&[IndexForm]>, reads: &[SurveyRead], is_array: bool) -> ReadClasses {
     let right = if is_array { right_class(reads) } else { RightClass::Other };
     let left_class = left_class(left);
     let mut category = Category {
@@ -65,14 +65,14 @@ pub(super) fn classify(left: Option<&[IndexForm]>, reads: &[FormedRead], is_arra
         return ReadClasses { category, shape: None };
     }
     let left = left.unwrap_or_default();
-    let scans = scans_of(reads);
+    let scans = scaled_axes(reads);
     if left_class != LeftClass::Other {
         category.relation = Some(relation(left, scans.as_deref()));
     }
     let is_related = category.relation.is_some_and(|relation| relation != Relation::Inconsistent);
-    let shifts = if is_related { shifts_of(left).unwrap_or_default() } else { BTreeMap::new() };
-    let unshifted_points = points(reads, &BTreeMap::new());
-    let relative = points(reads, &shifts);
+    let shifts = if is_related { left_offsets(left).unwrap_or_default() } else { BTreeMap::new() };
+    let unshifted_points = offset_vectors(reads, &BTreeMap::new());
+    let relative = offset_vectors(reads, &shifts);
     category.relativised = relative != unshifted_points;
     category.contiguity = Some(match scans {
         Some(_) => pattern::contiguity(&relative),
@@ -80,28 +80,28 @@ pub(super) fn classify(left: Option<&[IndexForm]>, reads: &[FormedRead], is_arra
         None => super::class::Contiguity::Disjoint,
     });
     category.position = Some(pattern::position(&relative));
-    category.reuse = Some(if is_repeated(reads) { Reuse::Repeated } else { Reuse::Once });
-    let shape = (right.is_neighbourhood() && scans.is_some()).then(|| pattern::text(&relative));
+    category.reuse = Some(if has_repeated_read(reads) { Reuse::Repeated } else { Reuse::Once });
+    let shape = (right.is_neighbourhood() && scans.is_some()).then(|| pattern::format_offsets(&relative));
     ReadClasses { category, shape }
 }
 
 /// Returns the number of distinct references to the array. A reference counts once even if its subscripts have several
 /// values.
-pub(super) fn references(reads: &[FormedRead]) -> usize {
+pub(super) fn reference_count(reads: &[SurveyRead]) -> usize {
     reads.iter().map(|read| (read.span.start, read.span.end, read.ordinal)).collect::<BTreeSet<_>>().len()
 }
 
 /// Which forms of subscript, such as `i + c`, occur in the reads of one array.
-struct Forms {
+struct PresentForms {
     neighbour: bool,
     affine: bool,
     absolute: bool,
     other: bool,
 }
 
-impl Forms {
+impl PresentForms {
     fn new<'a>(indices: impl IntoIterator<Item = &'a IndexForm>) -> Self {
-        let mut forms = Forms { neighbour: false, affine: false, absolute: false, other: false };
+        let mut forms = PresentForms { neighbour: false, affine: false, absolute: false, other: false };
         for index in indices {
             match index {
                 IndexForm::Neighbour(..) => forms.neighbour = true,
@@ -116,7 +116,7 @@ impl Forms {
 
 /// Splits a subscript `f * i + c` into its variable and factor (`i`, `f`) and its offset `c`. Returns `None` if the
 /// subscript has another form.
-fn scan(index: &IndexForm) -> Option<(Scan, i64)> {
+fn split_index(index: &IndexForm) -> Option<(ScaledAxis, i64)> {
     match index {
         IndexForm::Neighbour(axis, offset) => Some(((*axis, 1), *offset)),
         IndexForm::Affine(axis, factor, offset) => Some(((*axis, *factor), *offset)),
@@ -126,14 +126,14 @@ fn scan(index: &IndexForm) -> Option<(Scan, i64)> {
 
 /// Returns the loop variable and factor that the reads use in each dimension, with `None` for a dimension where all
 /// reads are absolute. The whole result is `None` if the reads disagree.
-fn scans_of(reads: &[FormedRead]) -> Option<Vec<Option<Scan>>> {
-    let mut scans: Vec<Option<Scan>> = vec![None; reads.first()?.indices.len()];
+fn scaled_axes(reads: &[SurveyRead]) -> Option<Vec<Option<ScaledAxis>>> {
+    let mut scans: Vec<Option<ScaledAxis>> = vec![None; reads.first()?.indices.len()];
     for read in reads {
         if read.indices.len() != scans.len() {
             return None;
         }
         for (dimension_scan, index) in scans.iter_mut().zip(&read.indices) {
-            if let Some((scan, _)) = scan(index)
+            if let Some((scan, _)) = split_index(index)
                 && *dimension_scan.get_or_insert(scan) != scan
             {
                 return None;
@@ -144,15 +144,15 @@ fn scans_of(reads: &[FormedRead]) -> Option<Vec<Option<Scan>>> {
 }
 
 /// Compares the loop variables on the left side of an assignment with `right`, the loop variables of an array's reads.
-fn relation(left: &[IndexForm], right: Option<&[Option<Scan>]>) -> Relation {
-    let (Some(right), Some(_)) = (right, shifts_of(left)) else { return Relation::Inconsistent };
-    let with_dimensions = |scans: &mut dyn Iterator<Item = Option<Scan>>| -> BTreeSet<(usize, Scan)> {
+fn relation(left: &[IndexForm], right: Option<&[Option<ScaledAxis>]>) -> Relation {
+    let (Some(right), Some(_)) = (right, left_offsets(left)) else { return Relation::Inconsistent };
+    let with_dimensions = |scans: &mut dyn Iterator<Item = Option<ScaledAxis>>| -> BTreeSet<(usize, ScaledAxis)> {
         scans.enumerate().filter_map(|(dimension, scan)| Some((dimension, scan?))).collect()
     };
-    let on_left = with_dimensions(&mut left.iter().map(|index| scan(index).map(|(scan, _)| scan)));
+    let on_left = with_dimensions(&mut left.iter().map(|index| split_index(index).map(|(scan, _)| scan)));
     let on_right = with_dimensions(&mut right.iter().copied());
     let without_dimensions =
-        |scans: &BTreeSet<(usize, Scan)>| scans.iter().map(|&(_, scan)| scan).collect::<BTreeSet<Scan>>();
+        |scans: &BTreeSet<(usize, ScaledAxis)>| scans.iter().map(|&(_, scan)| scan).collect::<BTreeSet<ScaledAxis>>();
     let (left, right) = (without_dimensions(&on_left), without_dimensions(&on_right));
     match (left.is_subset(&right), left.is_superset(&right)) {
         (true, true) if on_left == on_right => Relation::Direct,
@@ -165,9 +165,9 @@ fn relation(left: &[IndexForm], right: Option<&[Option<Scan>]>) -> Relation {
 
 /// Returns the offset of each loop variable on the left side. Returns `None` if a variable has several offsets, as in
 /// `b(i,i+1)`.
-fn shifts_of(left: &[IndexForm]) -> Option<BTreeMap<Scan, i64>> {
+fn left_offsets(left: &[IndexForm]) -> Option<BTreeMap<ScaledAxis, i64>> {
     let mut shifts = BTreeMap::new();
-    for (scan, offset) in left.iter().filter_map(scan) {
+    for (scan, offset) in left.iter().filter_map(split_index) {
         if *shifts.entry(scan).or_insert(offset) != offset {
             return None;
         }
@@ -176,16 +176,16 @@ fn shifts_of(left: &[IndexForm]) -> Option<BTreeMap<Scan, i64>> {
 }
 
 /// Returns the offsets of the reads, after subtracting `shifts`, the offsets on the assignment's left side.
-fn points(reads: &[FormedRead], shifts: &BTreeMap<Scan, i64>) -> BTreeSet<OffsetVector> {
+fn offset_vectors(reads: &[SurveyRead], shifts: &BTreeMap<ScaledAxis, i64>) -> BTreeSet<OffsetVector> {
     let component = |index: &IndexForm| {
-        let (scan, offset) = scan(index)?;
+        let (scan, offset) = split_index(index)?;
         Some(offset.saturating_sub(shifts.get(&scan).copied().unwrap_or(0)))
     };
     reads.iter().map(|read| read.indices.iter().map(component).collect()).collect()
 }
 
 /// Returns whether two separate references have the same subscripts.
-fn is_repeated(reads: &[FormedRead]) -> bool {
+fn has_repeated_read(reads: &[SurveyRead]) -> bool {
     let mut first_locations: BTreeMap<&[IndexForm], (u32, u32, u32)> = BTreeMap::new();
     reads.iter().any(|read| {
         let location = (read.span.start, read.span.end, read.ordinal);

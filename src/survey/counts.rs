@@ -51,18 +51,18 @@ pub struct Counts {
 
 impl Counts {
     /// Returns the counts of one file.
-    pub fn of_file(file: &FileSurvey) -> Self {
+    pub fn from_file(file: &FileSurvey) -> Self {
         let mut counts = Counts { sizes: file.sizes, assignments: file.assignments.len() as u64, ..Counts::default() };
         for assignment in &file.assignments {
-            count(&mut counts.arrays, assignment.arrays.len() as u32);
-            count(&mut counts.flow_lengths, assignment.flow_length);
+            increment(&mut counts.arrays, assignment.arrays.len() as u32);
+            increment(&mut counts.flow_lengths, assignment.flow_length);
             for row in &assignment.arrays {
-                count(&mut counts.categories, row.category);
-                count(&mut counts.outcomes, row.outcome);
-                count(&mut counts.dimensionality, row.dimensionality);
-                count(&mut counts.subscripts, row.subscripts);
-                row.shape.iter().for_each(|shape| count(&mut counts.shapes, shape.clone()));
-                row.specifications.iter().for_each(|&class| count(&mut counts.specifications, class));
+                increment(&mut counts.categories, row.category);
+                increment(&mut counts.outcomes, row.outcome);
+                increment(&mut counts.dimensionality, row.dimensionality);
+                increment(&mut counts.subscripts, row.reference_count);
+                row.shape.iter().for_each(|shape| increment(&mut counts.shapes, shape.clone()));
+                row.specifications.iter().for_each(|&class| increment(&mut counts.specifications, class));
             }
         }
         counts
@@ -84,18 +84,18 @@ impl Counts {
 
     /// Converts each count to a fraction of its histogram's total, so that packages of different sizes have equal
     /// weight.
-    fn normalized(&self) -> Self {
+    fn normalised(&self) -> Self {
         Counts {
             sizes: self.sizes,
             assignments: self.assignments,
-            categories: normalized(&self.categories),
-            outcomes: normalized(&self.outcomes),
-            dimensionality: normalized(&self.dimensionality),
-            subscripts: normalized(&self.subscripts),
+            categories: normalised(&self.categories),
+            outcomes: normalised(&self.outcomes),
+            dimensionality: normalised(&self.dimensionality),
+            subscripts: normalised(&self.subscripts),
             shapes: shares(&self.shapes, self.computations()),
-            specifications: normalized(&self.specifications),
-            arrays: normalized(&self.arrays),
-            flow_lengths: normalized(&self.flow_lengths),
+            specifications: normalised(&self.specifications),
+            arrays: normalised(&self.arrays),
+            flow_lengths: normalised(&self.flow_lengths),
         }
     }
 
@@ -105,22 +105,23 @@ impl Counts {
     }
 }
 
-fn count<K: Ord>(histogram: &mut Histogram<K>, key: K) {
+fn increment<K: Ord>(histogram: &mut Histogram<K>, key: K) {
     *histogram.entry(key).or_default() += 1;
 }
 
 /// The total of a normalised histogram: the fixed-point number that represents 100 %.
-const ALL_SHARES: u64 = 1_000_000_000_000;
+const NORMALISED_TOTAL: u64 = 1_000_000_000_000;
 
-/// Scales the counts of a histogram so that they add up to `ALL_SHARES`.
-fn normalized<K: Ord + Clone>(histogram: &Histogram<K>) -> Histogram<K> {
+/// Scales the counts of a histogram so that they add up to `NORMALISED_TOTAL`.
+fn normalised<K: Ord + Clone>(histogram: &Histogram<K>) -> Histogram<K> {
     shares(histogram, histogram.values().sum())
 }
 
 /// Converts counts to fractions of `total`, in units of `1 / ALL_SHARES`. Running sums are rounded instead of single
 /// counts, so that the fractions add up exactly.
 fn shares<K: Ord + Clone>(histogram: &Histogram<K>, total: u64) -> Histogram<K> {
-    let share = |count: u64| (u128::from(count) * u128::from(ALL_SHARES)).checked_div(u128::from(total)).unwrap_or(0);
+    let share =
+        |count: u64| (u128::from(count) * u128::from(NORMALISED_TOTAL)).checked_div(u128::from(total)).unwrap_or(0);
     let mut sum = 0;
     let mut next = |count: u64| {
         let before = share(sum);
@@ -166,7 +167,7 @@ impl Study {
     /// percentages. Empty packages are excluded.
     pub fn mean(&self) -> Counts {
         let mut mean = Counts::default();
-        self.packages.values().for_each(|counts| mean.add(&counts.normalized()));
+        self.packages.values().for_each(|counts| mean.add(&counts.normalised()));
         mean
     }
 }

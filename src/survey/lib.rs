@@ -30,12 +30,12 @@ pub use analysis::{Survey, SurveyOptions};
 pub use class::{Action, Bound, Category, Contiguity, LeftClass, Position, Relation, Reuse, RightClass};
 pub use counts::{Counts, Histogram, Study};
 pub use outcome::{SpecificationClass, SpecificationOutcome};
-pub use pattern::{MAX_POINTS, OffsetVector, points};
+pub use pattern::{MAX_POINTS, OffsetVector, parse_offsets};
 pub use size::Sizes;
 
 use camfort_syntax::Tree;
 
-use camfort_stencil::computations::{FormedComputation, Reason};
+use camfort_stencil::computations::{Reason, SurveyComputation};
 use camfort_stencil::infer::{InsertionPoints, Language};
 
 /// The survey's results for one file.
@@ -75,8 +75,8 @@ pub struct ArrayRow {
     /// The number of dimensions of the array, taken from the read with the most subscripts.
     pub dimensionality: u32,
     /// Number of references to the array.
-    pub subscripts: u32,
-    /// The stencil as a list of offsets, such as `(-1) (0) (1)`, if the reads form a stencil. [`points`] parses the
+    pub reference_count: u32,
+    /// The stencil as a list of offsets, such as `(-1) (0) (1)`, if the reads form a stencil. [`parse_offsets`] parses the
     /// text.
     pub shape: Option<String>,
     /// The kind of specification that is inferred, or the reason why there is none.
@@ -86,17 +86,17 @@ pub struct ArrayRow {
 }
 
 /// Classifies the computations of one file. `paper` is whether the computations were found as in the paper and CamFort.
-pub fn survey(tree: &Tree, bytes: &[u8], computations: &[FormedComputation], paper: bool) -> FileSurvey {
+pub fn survey(tree: &Tree, bytes: &[u8], computations: &[SurveyComputation], paper: bool) -> FileSurvey {
     let insertion_points = InsertionPoints::new(tree, computations.iter().map(|formed| &formed.computation));
     FileSurvey {
-        sizes: Sizes::of_file(bytes, tree),
+        sizes: Sizes::from_file(bytes, tree),
         assignments: computations.iter().map(|formed| assignment(tree, formed, &insertion_points, paper)).collect(),
     }
 }
 
 fn assignment(
     tree: &Tree,
-    formed: &FormedComputation,
+    formed: &SurveyComputation,
     insertion_points: &InsertionPoints<'_>,
     paper: bool,
 ) -> Assignment {
@@ -123,7 +123,7 @@ fn assignment(
             array: spelling.clone(),
             category: classified.category,
             dimensionality: reads.iter().map(|read| read.indices.len()).max().unwrap_or(0) as u32,
-            subscripts: classify::references(reads) as u32,
+            reference_count: classify::reference_count(reads) as u32,
             shape: classified.shape,
             outcome,
             specifications,
@@ -134,7 +134,7 @@ fn assignment(
         column: start.column,
         unit: tree.unit_path(computation.unit),
         is_root: computation.is_root,
-        flow_length: formed.flowing as u32,
+        flow_length: formed.contributing_assignments as u32,
         arrays: arrays.collect(),
     }
 }

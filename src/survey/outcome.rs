@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::class::{Action, Bound};
 use camfort_stencil::computations::{ArrayAccess, Reason};
 use camfort_stencil::infer::{Approximation, ComputationKind, Language, regions_of};
-use camfort_stencil::spec::{Region, convert};
+use camfort_stencil::spec::{Region, union_to_region};
 
 /// The result of inference for one array in one computation.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
@@ -49,7 +49,7 @@ impl SpecificationOutcome {
     }
 
     /// Returns the human-readable description.
-    pub fn phrase(self) -> &'static str {
+    pub fn description(self) -> &'static str {
         match self {
             SpecificationOutcome::Exact => "a specification describes the reads exactly",
             SpecificationOutcome::AtMost => "only an atMost specification is possible",
@@ -97,7 +97,7 @@ pub struct SpecificationClass {
 pub(super) fn specifications(access: &ArrayAccess, language: Language) -> Vec<SpecificationClass> {
     let regions = regions_of(access, language);
     let classified = regions.iter().filter_map(|(approximation, region)| {
-        let operators = Operators::of_region(&convert(region, &|_, _| None)?);
+        let operators = OperatorCounts::from_region(&union_to_region(region, &|_, _| None)?);
         Some(SpecificationClass {
             is_stencil: access.kind == ComputationKind::Stencil,
             bound: match approximation {
@@ -130,7 +130,7 @@ pub(super) fn outcome(specifications: &[SpecificationClass]) -> SpecificationOut
 
 /// The numbers of operators and region constants in a region expression.
 #[derive(Default)]
-struct Operators {
+struct OperatorCounts {
     products: u32,
     sums: u32,
     /// The number of region constants other than `pointed` and `fixed`.
@@ -138,9 +138,9 @@ struct Operators {
     has_hole: bool,
 }
 
-impl Operators {
-    fn of_region(region: &Region) -> Self {
-        let mut operators = Operators::default();
+impl OperatorCounts {
+    fn from_region(region: &Region) -> Self {
+        let mut operators = OperatorCounts::default();
         operators.add(region);
         operators
     }
@@ -149,9 +149,9 @@ impl Operators {
         match region {
             Region::Constant(constant) => {
                 self.actions +=
-                    u32::from(!matches!(constant.interval().shape(), IntervalKind::Pointed | IntervalKind::Fixed));
+                    u32::from(!matches!(constant.interval().kind(), IntervalKind::Pointed | IntervalKind::Fixed));
                 let interval = constant.interval();
-                self.has_hole |= interval.shape() != IntervalKind::Fixed && !interval.contains_zero();
+                self.has_hole |= interval.kind() != IntervalKind::Fixed && !interval.contains_zero();
             }
             Region::Variable(_) => {}
             Region::Sum(operands) => {
@@ -184,7 +184,7 @@ mod tests {
     fn action_of(region: &str) -> (Action, u32, u32, bool) {
         let parsed = parse(format!("stencil {region} :: a").as_bytes()).expect("it is a specification").line;
         let SpecificationLine::Specification(specification) = parsed else { panic!("it is no declaration") };
-        let operators = Operators::of_region(&specification.region);
+        let operators = OperatorCounts::from_region(&specification.region);
         (operators.action(), operators.products, operators.sums, operators.has_hole)
     }
 

@@ -42,7 +42,7 @@ pub struct Packages {
 /// Finds the packages. Each directory in `paths` is a package; with `split`, each of its subdirectories is a package
 /// instead. A file in `paths` belongs to the package of its directory. If directories are nested, a file belongs to the
 /// inner one.
-pub fn find(paths: &[PathBuf], split: bool, exclusions: &Exclusions) -> anyhow::Result<Packages> {
+pub fn find_packages(paths: &[PathBuf], split: bool, exclusions: &Exclusions) -> anyhow::Result<Packages> {
     let mut packages = Packages::default();
     // The paths to search for each package.
     let mut roots: BTreeMap<PathBuf, Vec<PathBuf>> = BTreeMap::new();
@@ -60,7 +60,7 @@ pub fn find(paths: &[PathBuf], split: bool, exclusions: &Exclusions) -> anyhow::
             _ => roots.entry(path.clone()).or_default().push(path.clone()),
         }
     }
-    let names = names_of(roots.keys());
+    let names = package_names(roots.keys());
     let is_nested = |outer: &PathBuf, inner: &PathBuf| inner != outer && inner.starts_with(outer);
     for ((directory, searched), name) in roots.iter().zip(names) {
         let DiscoveredFiles { files, unreadable, .. } = discovery::find(searched, exclusions);
@@ -89,7 +89,7 @@ fn directories_in(path: &Path) -> anyhow::Result<Vec<PathBuf>> {
 }
 
 /// Returns the name of each directory, or its whole path if the name is ambiguous.
-fn names_of<'a>(directories: impl Iterator<Item = &'a PathBuf>) -> Vec<String> {
+fn package_names<'a>(directories: impl Iterator<Item = &'a PathBuf>) -> Vec<String> {
     let base_name = |directory: &Path| {
         let resolved = directory.canonicalize().or_else(|_| std::env::current_dir());
         let name = directory.file_name().map(ToOwned::to_owned);

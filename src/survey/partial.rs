@@ -90,21 +90,21 @@ pub enum PartialError {
     #[error("not a partial results file of `camfort-rs survey`")]
     NoHeader,
     #[error("line {0} is not a valid record: {1}")]
-    Line(usize, String),
+    InvalidLine(usize, String),
     #[error(
         "written by version {} with options '{}', but this is version {} with options '{}'",
         .0.program, .0.options, .1.program, .1.options
     )]
-    OtherHeader(Box<PartialHeader>, Box<PartialHeader>),
+    HeaderMismatch(Box<PartialHeader>, Box<PartialHeader>),
     #[error(
         "'{}' in package '{}' differs between the results: two versions of a package cannot be merged",
         .0.path, .0.package
     )]
-    OtherText(FileName),
+    ContentsMismatch(FileName),
 }
 
 /// Serialises a header or record as one line of a partial result file.
-pub fn line<T: Serialize>(value: &T) -> String {
+pub fn json_line<T: Serialize>(value: &T) -> String {
     let text = serde_json::to_string(value);
     text.expect("records of texts and numbers can always be written") + "\n"
 }
@@ -115,7 +115,7 @@ pub struct PartialReader<R> {
     header: PartialHeader,
     line: usize,
     /// The number of bytes up to the end of the last complete line that was read.
-    whole: u64,
+    complete_length: u64,
 }
 
 impl<R: BufRead> PartialReader<R> {
@@ -136,7 +136,7 @@ impl<R: BufRead> PartialReader<R> {
         if header.version != VERSION {
             return Err(PartialError::NoHeader);
         }
-        Ok(Some(PartialReader { input, header, line: 1, whole: text.len() as u64 }))
+        Ok(Some(PartialReader { input, header, line: 1, complete_length: text.len() as u64 }))
     }
 
     /// Returns the header.
@@ -145,8 +145,8 @@ impl<R: BufRead> PartialReader<R> {
     }
 
     /// Returns the number of bytes up to the end of the last complete line that was read.
-    pub fn whole(&self) -> u64 {
-        self.whole
+    pub fn complete_length(&self) -> u64 {
+        self.complete_length
     }
 
     /// Returns the next record, or `None` at the end or before a truncated last line.
@@ -161,8 +161,9 @@ impl<R: BufRead> PartialReader<R> {
             return Ok(None);
         }
         self.line += 1;
-        let record = serde_json::from_slice(&text).map_err(|error| PartialError::Line(self.line, error.to_string()))?;
-        self.whole += text.len() as u64;
+        let record =
+            serde_json::from_slice(&text).map_err(|error| PartialError::InvalidLine(self.line, error.to_string()))?;
+        self.complete_length += text.len() as u64;
         Ok(Some(record))
     }
 }
@@ -174,9 +175,9 @@ pub struct PartialMerge {
     /// The counts merged so far.
     pub study: Study,
     /// The number of records that were skipped because their source file was already merged.
-    pub met_again: u64,
+    pub duplicate_count: u64,
     header: Option<PartialHeader>,
-    known: BTreeMap<FileName, Digest>,
+    digests: BTreeMap<FileName, Digest>,
 }
 
 impl PartialMerge {
@@ -185,10 +186,10 @@ impl PartialMerge {
     /// # Errors
     ///
     /// If the header differs from an earlier header.
-    pub fn header(&mut self, header: &PartialHeader) -> Result<(), PartialError> {
+    pub fn add_header(&mut self, header: &PartialHeader) -> Result<(), PartialError> {
         match &self.header {
             Some(first_header) if first_header != header => {
-                Err(PartialError::OtherHeader(Box::new(header.clone()), Box::new(first_header.clone())))
+                Err(PartialError::HeaderMismatch(Box::new(header.clone()), Box::new(first_header.clone())))
             }
             _ => {
                 self.header = Some(header.clone());
@@ -203,23 +204,23 @@ impl PartialMerge {
     ///
     /// If the file was already added with different contents.
     pub fn add(&mut self, record: &FileCounts) -> Result<bool, PartialError> {
-        match self.known.get(&record.file) {
+        match self.digests.get(&record.file) {
             Some(known_digest) if *known_digest != record.digest => {
-                return Err(PartialError::OtherText(record.file.clone()));
+                return Err(PartialError::ContentsMismatch(record.file.clone()));
             }
             Some(_) => {
-                self.met_again += 1;
+                self.duplicate_count += 1;
                 return Ok(false);
             }
             None => {}
         }
-        self.known.insert(record.file.clone(), record.digest);
+        self.digests.insert(record.file.clone(), record.digest);
         self.study.add(&record.file.package, &record.counts);
         Ok(true)
     }
 
     /// Returns the digest of each source file that has been merged.
-    pub fn known(&self) -> &BTreeMap<FileName, Digest> {
-        &self.known
+    pub fn digests(&self) -> &BTreeMap<FileName, Digest> {
+        &self.digests
     }
 }

@@ -8,14 +8,14 @@ use anyhow::{Context, anyhow, bail};
 use camfort_diagnostics::edit::{NewFile, refuse_escaping_links};
 use camfort_project::workspace::files;
 
-use super::partial::{Digest, FileCounts, FileName, PartialHeader, PartialMerge, PartialReader, line};
+use super::partial::{Digest, FileCounts, FileName, PartialHeader, PartialMerge, PartialReader, json_line};
 
 /// A partial result file that is open for appending.
 pub struct PartialFile {
     path: PathBuf,
     file: File,
     /// The records that the partial result file already held when it was opened.
-    before: PartialMerge,
+    existing_records: PartialMerge,
 }
 
 impl PartialFile {
@@ -32,22 +32,22 @@ impl PartialFile {
             bail!("another run is writing to '{}'", path.display());
         }
         let mut before = PartialMerge::default();
-        before.header(header)?;
+        before.add_header(header)?;
         let complete_length = read(BufReader::new(&file), &mut before, |_, _| Ok(())).with_context(error_context)?;
         if file.metadata()?.len() > complete_length {
             file.set_len(complete_length).with_context(error_context)?;
         }
         file.seek(SeekFrom::End(0))?;
         if complete_length == 0 {
-            file.write_all(line(header).as_bytes()).with_context(error_context)?;
+            file.write_all(json_line(header).as_bytes()).with_context(error_context)?;
         }
-        Ok(PartialFile { path: path.to_path_buf(), file, before })
+        Ok(PartialFile { path: path.to_path_buf(), file, existing_records: before })
     }
 
     /// Returns whether a source file with this digest already has a record. Fails if the file was recorded with a
     /// different digest.
-    pub fn is_done(&self, file: &FileName, digest: Digest) -> anyhow::Result<bool> {
-        match self.before.known().get(file) {
+    pub fn has_record(&self, file: &FileName, digest: Digest) -> anyhow::Result<bool> {
+        match self.existing_records.digests().get(file) {
             Some(known_digest) if *known_digest != digest => Err(anyhow!(
                 "'{}' in package '{}' has changed since '{}' was written; start a new partial results file",
                 file.path,
@@ -61,7 +61,7 @@ impl PartialFile {
     /// Appends the record of one source file.
     pub fn add(&mut self, record: &FileCounts) -> anyhow::Result<()> {
         // Write in one call, so that an interruption damages at most one line.
-        let result = self.file.write_all(line(record).as_bytes());
+        let result = self.file.write_all(json_line(record).as_bytes());
         result.with_context(|| format!("'{}' could not be written", self.path.display()))
     }
 
@@ -79,13 +79,13 @@ fn read(
     mut on_record: impl FnMut(&PartialHeader, &FileCounts) -> anyhow::Result<()>,
 ) -> anyhow::Result<u64> {
     let Some(mut reader) = PartialReader::new(input)? else { return Ok(0) };
-    merge.header(reader.header())?;
+    merge.add_header(reader.header())?;
     while let Some(record) = reader.next_record()? {
         if merge.add(&record)? {
             on_record(reader.header(), &record)?;
         }
     }
-    Ok(reader.whole())
+    Ok(reader.complete_length())
 }
 
 /// Merges partial results. If `output_path` is given, each distinct record is also written there.
@@ -94,7 +94,7 @@ fn read(
 pub fn merge(paths: &[PathBuf], output_path: Option<&Path>) -> anyhow::Result<(PartialMerge, Vec<String>)> {
     let mut merged = PartialMerge::default();
     let mut notes = Vec::new();
-    let mut output = output_path.map(NewPartial::begin).transpose()?;
+    let mut output = output_path.map(NewPartialFile::begin).transpose()?;
     for path in paths {
         let error_context = || format!("partial result '{}'", path.display());
         let file = refuse_escaping_links(path).and_then(|()| files::open(path));
@@ -114,29 +114,29 @@ pub fn merge(paths: &[PathBuf], output_path: Option<&Path>) -> anyhow::Result<(P
             _ => {}
         }
     }
-    output.map_or(Ok(()), NewPartial::finish)?;
+    output.map_or(Ok(()), NewPartialFile::finish)?;
     Ok((merged, notes))
 }
 
 /// A partial result file that is being created. It appears at its path only once it is complete.
-struct NewPartial {
+struct NewPartialFile {
     path: PathBuf,
     file: NewFile,
     has_header: bool,
 }
 
-impl NewPartial {
+impl NewPartialFile {
     fn begin(path: &Path) -> anyhow::Result<Self> {
         let file = NewFile::begin(path).with_context(|| format!("cannot write '{}'", path.display()))?;
-        Ok(NewPartial { path: path.to_path_buf(), file, has_header: false })
+        Ok(NewPartialFile { path: path.to_path_buf(), file, has_header: false })
     }
 
     fn add(&mut self, header: &PartialHeader, record: &FileCounts) -> anyhow::Result<()> {
         if !self.has_header {
-            self.file.write_all(line(header).as_bytes())?;
+            self.file.write_all(json_line(header).as_bytes())?;
             self.has_header = true;
         }
-        Ok(self.file.write_all(line(record).as_bytes())?)
+        Ok(self.file.write_all(json_line(record).as_bytes())?)
     }
 
     fn finish(self) -> anyhow::Result<()> {

@@ -60,7 +60,7 @@ pub(super) fn position(points: &BTreeSet<OffsetVector>) -> Position {
 }
 
 /// Formats a stencil as its list of offsets, such as `(-1,0) (0,*) (1,0)`.
-pub(super) fn text(points: &BTreeSet<OffsetVector>) -> String {
+pub(super) fn format_offsets(points: &BTreeSet<OffsetVector>) -> String {
     if points.len() > MAX_POINTS {
         let rank = points.first().map_or(0, Vec::len);
         return format!("more than {MAX_POINTS} points in {rank}D");
@@ -72,7 +72,7 @@ pub(super) fn text(points: &BTreeSet<OffsetVector>) -> String {
 
 /// Parses a stencil's list of offsets, such as `(-1,0) (0,*) (1,0)`. Returns `None` if the text is invalid, or if it
 /// only summarises a large stencil.
-pub fn points(text: &str) -> Option<BTreeSet<OffsetVector>> {
+pub fn parse_offsets(text: &str) -> Option<BTreeSet<OffsetVector>> {
     let component = |text: &str| match text {
         "*" => Some(None),
         _ => text.parse().ok().map(Some),
@@ -132,9 +132,9 @@ mod tests {
     #[test]
     fn the_text_lists_the_points() {
         let pattern = BTreeSet::from([vec![Some(-1), None], vec![Some(0), Some(12)]]);
-        assert_eq!(text(&pattern), "(-1,*) (0,12)");
-        assert_eq!(points(&text(&pattern)), Some(pattern));
+        assert_eq!(format_offsets(&pattern), "(-1,*) (0,12)");
+        assert_eq!(parse_offsets(&format_offsets(&pattern)), Some(pattern));
         let large_pattern: BTreeSet<OffsetVector> = (0..200).map(|offset| vec![Some(offset)]).collect();
-        assert_eq!(points(&text(&large_pattern)), None);
+        assert_eq!(parse_offsets(&format_offsets(&large_pattern)), None);
     }
 }

@@ -7,7 +7,7 @@ use super::partial::FileName;
 use super::{ArrayRow, Assignment, Category, Counts, FileSurvey, SpecificationClass, SpecificationOutcome};
 
 /// The number of sample computations that are retained for each histogram key of each package.
-const KEPT: usize = 3;
+const MAX_SAMPLES: usize = 3;
 
 /// One array computation with its source location. Occurrences are ordered by location.
 #[derive(Clone, Debug)]
@@ -17,7 +17,7 @@ pub struct Occurrence {
     /// The assignment, with every array except this computation's array removed.
     pub assignment: Assignment,
     /// Number of arrays that flow to the assignment.
-    pub arrays: u32,
+    pub array_count: u32,
 }
 
 impl Occurrence {
@@ -29,7 +29,7 @@ impl Occurrence {
     /// Returns the survey counts for this computation alone.
     pub fn counts(&self) -> Counts {
         let file = FileSurvey { assignments: vec![self.assignment.clone()], ..FileSurvey::default() };
-        Counts { arrays: BTreeMap::from([(self.arrays, 1)]), ..Counts::of_file(&file) }
+        Counts { arrays: BTreeMap::from([(self.array_count, 1)]), ..Counts::from_file(&file) }
     }
 
     /// Returns the histogram keys under which the survey counts this computation.
@@ -39,8 +39,8 @@ impl Occurrence {
             CountClass::Category(array.category),
             CountClass::Outcome(array.outcome),
             CountClass::Dimensionality(array.dimensionality),
-            CountClass::Subscripts(array.subscripts),
-            CountClass::Arrays(self.arrays),
+            CountClass::Subscripts(array.reference_count),
+            CountClass::Arrays(self.array_count),
             CountClass::FlowLength(self.assignment.flow_length),
         ];
         classes.extend(array.shape.clone().map(CountClass::Shape));
@@ -48,7 +48,7 @@ impl Occurrence {
         classes
     }
 
-    fn order(&self) -> (&FileName, u32, u32, &str) {
+    fn sort_key(&self) -> (&FileName, u32, u32, &str) {
         (&self.file, self.assignment.line, self.assignment.column, &self.array().array)
     }
 }
@@ -82,13 +82,14 @@ impl FirstOccurrences {
                 let single_array_assignment =
                     Assignment { arrays: vec![array.clone()], unit: assignment.unit.clone(), ..*assignment };
                 let arrays = assignment.arrays.len() as u32;
-                let occurrence = Occurrence { file: file.clone(), assignment: single_array_assignment, arrays };
+                let occurrence =
+                    Occurrence { file: file.clone(), assignment: single_array_assignment, array_count: arrays };
                 for class in occurrence.classes() {
                     let samples = package.entry(class).or_default();
-                    let position = samples.partition_point(|sample| sample.order() <= occurrence.order());
-                    if position < KEPT {
+                    let position = samples.partition_point(|sample| sample.sort_key() <= occurrence.sort_key());
+                    if position < MAX_SAMPLES {
                         samples.insert(position, occurrence.clone());
-                        samples.truncate(KEPT);
+                        samples.truncate(MAX_SAMPLES);
                     }
                 }
             }
@@ -100,8 +101,8 @@ impl FirstOccurrences {
         let mut seen_locations = BTreeSet::new();
         let occurrences = self.packages.values().flat_map(BTreeMap::values).flatten();
         let mut samples: Vec<&Occurrence> =
-            occurrences.filter(|occurrence| seen_locations.insert(occurrence.order())).collect();
-        samples.sort_by_key(|occurrence| occurrence.order());
+            occurrences.filter(|occurrence| seen_locations.insert(occurrence.sort_key())).collect();
+        samples.sort_by_key(|occurrence| occurrence.sort_key());
         samples
     }
 }

@@ -31,15 +31,15 @@ pub struct Sizes {
 
 impl Sizes {
     /// Measures one file from its contents and its tree.
-    pub fn of_file(bytes: &[u8], tree: &Tree) -> Self {
-        let unparsed = tree.not_understood().count();
-        let stray = tree.source.notes.iter().filter(|(_, note)| is_trouble(note)).count();
+    pub fn from_file(bytes: &[u8], tree: &Tree) -> Self {
+        let unparsed = tree.unparsed_statements().count();
+        let stray = tree.source.notes.iter().filter(|(_, note)| is_parse_problem(note)).count();
         let (mut raw_lines, mut physical_lines) = (0, 0);
         for line in lines(bytes) {
             raw_lines += 1;
             physical_lines += u64::from(!is_blank_or_comment(line, tree.source.form));
         }
-        let is_understood = u64::from(unparsed == 0 && stray == 0 && tree.unbalanced.is_empty());
+        let is_understood = u64::from(unparsed == 0 && stray == 0 && tree.nesting_errors.is_empty());
         Sizes {
             files: 1,
             understood_files: is_understood,
@@ -60,7 +60,7 @@ impl Sizes {
     }
 
     /// Returns each count with its name. The first six counts are in the paper's Table 1.
-    pub fn named(self) -> [(&'static str, u64); 8] {
+    pub fn named_counts(self) -> [(&'static str, u64); 8] {
         [
             ("files", self.files),
             ("understood files", self.understood_files),
@@ -88,11 +88,11 @@ impl Sizes {
     }
 }
 
-fn is_trouble(note: &SourceNote) -> bool {
+fn is_parse_problem(note: &SourceNote) -> bool {
     match note {
-        SourceNote::NotUnderstood { .. }
-        | SourceNote::Preprocessor { .. }
-        | SourceNote::UnbalancedConditional { .. } => true,
+        SourceNote::Malformed { .. } | SourceNote::Preprocessor { .. } | SourceNote::UnbalancedConditional { .. } => {
+            true
+        }
         SourceNote::NotIncluded { .. }
         | SourceNote::AmbiguousInclude { .. }
         | SourceNote::FormGuessed { .. }
@@ -129,22 +129,22 @@ fn is_blank_or_comment(line: &[u8], form: SourceForm) -> bool {
 mod tests {
     use super::*;
 
-    fn physical(text: &str, form: SourceForm) -> (usize, usize) {
+    fn physical_lines(text: &str, form: SourceForm) -> (usize, usize) {
         let physical_lines: Vec<&[u8]> = lines(text.as_bytes()).collect();
         (physical_lines.len(), physical_lines.iter().filter(|line| !is_blank_or_comment(line, form)).count())
     }
 
     #[test]
     fn all_line_endings_are_accepted() {
-        assert_eq!(physical("a\nb\r\nc\rd", SourceForm::Free), (4, 4));
-        assert_eq!(physical("", SourceForm::Free), (0, 0));
-        assert_eq!(physical("a\n\n", SourceForm::Free), (2, 1));
+        assert_eq!(physical_lines("a\nb\r\nc\rd", SourceForm::Free), (4, 4));
+        assert_eq!(physical_lines("", SourceForm::Free), (0, 0));
+        assert_eq!(physical_lines("a\n\n", SourceForm::Free), (2, 1));
     }
 
     #[test]
     fn comment_syntax_depends_on_the_source_form() {
         let text = "c comment\n* comment\n! comment\n   ! comment\n!$omp parallel\n      x = 1 ! code\n#define A\n\t\n";
-        assert_eq!(physical(text, SourceForm::Fixed), (8, 2));
-        assert_eq!(physical("call f\ncall g\n ! no\n", SourceForm::Free), (3, 2));
+        assert_eq!(physical_lines(text, SourceForm::Fixed), (8, 2));
+        assert_eq!(physical_lines("call f\ncall g\n ! no\n", SourceForm::Free), (3, 2));
     }
 }

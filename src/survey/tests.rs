@@ -5,7 +5,9 @@ use std::io::Cursor;
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
 
-use super::partial::{Digest, FileCounts, FileName, PartialError, PartialHeader, PartialMerge, PartialReader, line};
+use super::partial::{
+    Digest, FileCounts, FileName, PartialError, PartialHeader, PartialMerge, PartialReader, json_line,
+};
 use super::{
     Action, ArrayRow, Assignment, Bound, Category, Contiguity, Counts, FileSurvey, LeftClass, Position, Relation,
     Reuse, RightClass, Sizes, SpecificationClass, SpecificationOutcome, Study,
@@ -54,7 +56,7 @@ prop_compose! {
         specifications in prop::collection::vec(specification(), 0..3),
     ) -> ArrayRow {
         let array = "a".to_owned();
-        ArrayRow { array, category, dimensionality, subscripts, shape, outcome, specifications }
+        ArrayRow { array, category, dimensionality, reference_count: subscripts, shape, outcome, specifications }
     }
 }
 
@@ -84,7 +86,7 @@ fn records() -> impl Strategy<Value = Vec<FileCounts>> {
         let record = |(number, (package, file)): (usize, (&str, FileSurvey))| FileCounts {
             file: FileName { package: package.to_owned(), path: format!("{number}.f90") },
             digest: Digest::new(package.as_bytes()),
-            counts: Counts::of_file(&file),
+            counts: Counts::from_file(&file),
         };
         files.into_iter().enumerate().map(record).collect()
     })
@@ -107,18 +109,19 @@ fn sum(left: &Study, right: &Study) -> Study {
 /// Tests that a package with one computation has the same weight in the mean as a package with many.
 #[test]
 fn the_mean_weighs_packages_alike() {
-    let counts_with = |left, count| Counts { categories: [(of_left(left), count)].into(), ..Counts::default() };
+    let counts_with =
+        |left, count| Counts { categories: [(category_with_left(left), count)].into(), ..Counts::default() };
     let mut study = Study::default();
     study.add("small", &counts_with(LeftClass::Variable, 1));
     study.add("large", &counts_with(LeftClass::Absolute, 999));
     study.add("large", &counts_with(LeftClass::Variable, 2));
     study.add("empty", &Counts::default());
     let mean = study.mean();
-    let share = mean.categories[&of_left(LeftClass::Variable)] as f64 / mean.computations() as f64;
+    let share = mean.categories[&category_with_left(LeftClass::Variable)] as f64 / mean.computations() as f64;
     assert!((share - (1.0 + 2.0 / 1001.0) / 2.0).abs() < 1e-9, "{share}");
 }
 
-fn of_left(left: LeftClass) -> Category {
+fn category_with_left(left: LeftClass) -> Category {
     Category {
         left,
         right: RightClass::Other,
@@ -171,7 +174,7 @@ proptest! {
     #[test]
     fn records_round_trip(records in records(), cut in any::<prop::sample::Index>()) {
         let header = PartialHeader::new("paper false".to_owned());
-        let text = line(&header) + &records.iter().map(line).collect::<String>();
+        let text = json_line(&header) + &records.iter().map(json_line).collect::<String>();
         let read = |text: &str| -> Result<Vec<FileCounts>, PartialError> {
             let Some(mut reader) = PartialReader::new(Cursor::new(text.as_bytes()))? else { return Ok(Vec::new()) };
             std::iter::from_fn(|| reader.next_record().transpose()).collect()

@@ -66,36 +66,37 @@ impl FormatSpecification {
         if !text[..start].trim().is_empty() {
             return None;
         }
-        let mut parser = FormatParser { text: text.as_bytes(), at: start + 1 };
+        let mut parser = FormatParser { text: text.as_bytes(), position: start + 1 };
         let items = parser.group(0)?;
-        (!items.is_empty() || parser.text.get(parser.at - 1) == Some(&b')')).then_some(FormatSpecification { items })
+        (!items.is_empty() || parser.text.get(parser.position - 1) == Some(&b')'))
+            .then_some(FormatSpecification { items })
     }
 }
 
 struct FormatParser<'t> {
     text: &'t [u8],
-    at: usize,
+    position: usize,
 }
 
 impl FormatParser<'_> {
     /// Returns the next non-blank character, in lower case.
     fn peek(&mut self) -> Option<u8> {
-        while self.text.get(self.at) == Some(&b' ') {
-            self.at += 1;
+        while self.text.get(self.position) == Some(&b' ') {
+            self.position += 1;
         }
-        self.text.get(self.at).map(u8::to_ascii_lowercase)
+        self.text.get(self.position).map(u8::to_ascii_lowercase)
     }
 
     fn accept(&mut self, byte: u8) -> bool {
         let is_next = self.peek() == Some(byte);
-        self.at += usize::from(is_next);
+        self.position += usize::from(is_next);
         is_next
     }
 
     fn number(&mut self) -> Option<u32> {
         let mut value: Option<u32> = None;
         while let Some(digit @ b'0'..=b'9') = self.peek() {
-            self.at += 1;
+            self.position += 1;
             value = Some(value.unwrap_or(0).checked_mul(10)?.checked_add(u32::from(digit - b'0'))?);
         }
         value
@@ -107,10 +108,10 @@ impl FormatParser<'_> {
         loop {
             match self.peek()? {
                 b')' => {
-                    self.at += 1;
+                    self.position += 1;
                     return Some(items);
                 }
-                b',' => self.at += 1,
+                b',' => self.position += 1,
                 _ => items.push(self.item(depth)?),
             }
         }
@@ -130,7 +131,7 @@ impl FormatParser<'_> {
         if letter == b'(' {
             return self.nested(Some(count.unwrap_or(1)), depth);
         }
-        self.at += 1;
+        self.position += 1;
         let repeated = |edit| Some(FormatItem { repeat: Some(count.unwrap_or(1)), edit });
         match letter {
             b'p' => {
@@ -142,14 +143,14 @@ impl FormatParser<'_> {
             b':' => single_item(EditDescriptor::Colon),
             b'\'' | b'"' => self.text(letter),
             b'h' => {
-                self.at += count? as usize;
+                self.position += count? as usize;
                 single_item(EditDescriptor::Text)
             }
             b't' => match self.peek() {
                 Some(b'l') => self.column(EditDescriptor::Left),
                 Some(b'r') => self.column(EditDescriptor::Right),
                 _ => {
-                    self.at -= 1;
+                    self.position -= 1;
                     self.column(EditDescriptor::Tab)
                 }
             },
@@ -159,18 +160,18 @@ impl FormatParser<'_> {
             }
             b'r' => {
                 self.peek()?;
-                self.at += 1;
+                self.position += 1;
                 single_item(EditDescriptor::Ignored)
             }
             b'$' | b'\\' => single_item(EditDescriptor::Ignored),
             b'b' if matches!(self.peek(), Some(b'n' | b'z')) => {
                 let is_zero = self.peek() == Some(b'z');
-                self.at += 1;
+                self.position += 1;
                 single_item(EditDescriptor::BlankZero(is_zero))
             }
             b'd' if matches!(self.peek(), Some(b'c' | b'p')) => {
                 let is_comma = self.peek() == Some(b'c');
-                self.at += 1;
+                self.position += 1;
                 single_item(EditDescriptor::DecimalComma(is_comma))
             }
             b'i' | b'b' | b'o' | b'z' | b'f' | b'e' | b'd' | b'g' | b'l' | b'a' => {
@@ -189,25 +190,25 @@ impl FormatParser<'_> {
 
     /// Parses the number after `T`, `TL` or `TR`, starting at the descriptor's last letter.
     fn column(&mut self, edit: fn(u32) -> EditDescriptor) -> Option<FormatItem> {
-        self.at += 1;
+        self.position += 1;
         let edit = edit(self.number()?);
         Some(FormatItem { repeat: Some(1), edit })
     }
 
     fn text(&mut self, quote: u8) -> Option<FormatItem> {
         loop {
-            let end = self.text[self.at..].iter().position(|&byte| byte == quote)?;
-            self.at += end + 1;
-            if self.text.get(self.at) != Some(&quote) {
+            let end = self.text[self.position..].iter().position(|&byte| byte == quote)?;
+            self.position += end + 1;
+            if self.text.get(self.position) != Some(&quote) {
                 return Some(FormatItem { repeat: Some(1), edit: EditDescriptor::Text });
             }
-            self.at += 1;
+            self.position += 1;
         }
     }
 
     fn data(&mut self, letter: u8) -> Option<DataEdit> {
         if letter == b'e' && matches!(self.peek(), Some(b'n' | b's' | b'x')) {
-            self.at += 1;
+            self.position += 1;
         }
         let width = self.number().filter(|&width| width > 0);
         let mut digits = 0;
@@ -224,16 +225,16 @@ impl FormatParser<'_> {
 impl FormatSpecification {
     /// Returns the index of the item at which format reversion restarts: the last top-level group, or else the first
     /// item.
-    pub fn reversion(&self) -> usize {
+    pub fn reversion_index(&self) -> usize {
         self.items.iter().rposition(|item| matches!(item.edit, EditDescriptor::Group(_))).unwrap_or(0)
     }
 
     /// Returns whether the top-level items from index `from` onward contain a data edit descriptor.
-    pub fn has_data(&self, from: usize) -> bool {
-        fn any(items: &[FormatItem]) -> bool {
+    pub fn has_data_descriptor(&self, from: usize) -> bool {
+        fn contains_data_descriptor(items: &[FormatItem]) -> bool {
             items.iter().any(|item| match &item.edit {
                 EditDescriptor::Data(_) => true,
-                EditDescriptor::Group(items) => any(items),
+                EditDescriptor::Group(items) => contains_data_descriptor(items),
                 EditDescriptor::Right(_)
                 | EditDescriptor::Left(_)
                 | EditDescriptor::Tab(_)
@@ -246,6 +247,6 @@ impl FormatSpecification {
                 | EditDescriptor::Text => false,
             })
         }
-        any(self.items.get(from..).unwrap_or_default())
+        contains_data_descriptor(self.items.get(from..).unwrap_or_default())
     }
 }

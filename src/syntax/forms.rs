@@ -124,7 +124,7 @@ pub fn terms(expression: &Expression) -> SmallVec<[(bool, &Expression); 4]> {
 ///
 /// Named constants are not evaluated, because their values often depend on the configuration.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Shifted {
+pub struct ShiftedExpression {
     /// A hash of the terms that are not literals; `None` if all terms are literals.
     pub base: Option<ExpressionForm>,
     /// The name of the base, if the base is a plain name: `nz` in `nz - 1`.
@@ -133,10 +133,10 @@ pub struct Shifted {
     pub offset: i64,
 }
 
-impl Shifted {
+impl ShiftedExpression {
     /// Creates the value of an integer literal, which has no base.
     pub const fn literal(offset: i64) -> Self {
-        Shifted { base: None, name: None, offset }
+        ShiftedExpression { base: None, name: None, offset }
     }
 
     /// Splits an expression into its base and its constant offset: `nz` and -1 for `nz - 1`.
@@ -151,18 +151,18 @@ impl Shifted {
             false
         });
         match remaining_terms[..] {
-            [] => Shifted::literal(offset),
-            [(false, term)] => Shifted { base: Some(form(term)), name: as_name(term), offset },
+            [] => ShiftedExpression::literal(offset),
+            [(false, term)] => ShiftedExpression { base: Some(form(term)), name: as_name(term), offset },
             _ => {
                 let mut hasher = FxHasher::default();
                 remaining_terms.iter().for_each(|&(is_subtracted, term)| (is_subtracted, form(term)).hash(&mut hasher));
-                Shifted { base: Some(ExpressionForm(hasher.finish())), name: None, offset }
+                ShiftedExpression { base: Some(ExpressionForm(hasher.finish())), name: None, offset }
             }
         }
     }
 
     /// Returns `self` minus `other`, if they differ only in their constant offsets: 2 for `n + 1` and `n - 1`.
-    pub fn distance_from(self, other: Shifted) -> Option<i64> {
+    pub fn distance_from(self, other: ShiftedExpression) -> Option<i64> {
         (self.base == other.base).then(|| self.offset.saturating_sub(other.offset))
     }
 }

@@ -35,4 +35,4 @@ mod testing;
 pub mod visit;
 
 pub use ast::*;
-pub use parse::classify::calls_or_transfers;
+pub use parse::classify::is_call_or_io;

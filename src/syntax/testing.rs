@@ -17,7 +17,7 @@ pub(crate) fn cooked(form: SourceForm, text: &str) -> Prescanned {
         is_preprocessed: false,
         is_fypp: false,
         columns: None,
-        types: Vec::new(),
+        type_macros: Vec::new(),
         cooked: text.as_bytes().to_vec(),
         origins: (0..length).collect(),
         statements: vec![LogicalStatement {
@@ -29,11 +29,11 @@ pub(crate) fn cooked(form: SourceForm, text: &str) -> Prescanned {
             position_on_line: 0,
             shares_line: false,
             from_macro: false,
-            hides: false,
+            is_fypp_generated: false,
         }],
         comments: Vec::new(),
         directives: Vec::new(),
-        inactive: Vec::new(),
+        inactive_spans: Vec::new(),
         conditionals: Vec::new(),
         missing_includes: Vec::new(),
         defaulted_macros: Vec::new(),
@@ -56,15 +56,15 @@ pub(crate) fn top_level_expressions<'t>(
     kind: &'t StatementKind,
     visit: &mut dyn FnMut(&'t Expression),
 ) {
-    walk_statement(&mut TopLevel { names, visit }, kind);
+    walk_statement(&mut TopLevelVisitor { names, visit }, kind);
 }
 
-struct TopLevel<'v, 't> {
+struct TopLevelVisitor<'v, 't> {
     names: &'t NameTable,
     visit: &'v mut dyn FnMut(&'t Expression),
 }
 
-impl<'t> Visitor<'t> for TopLevel<'_, 't> {
+impl<'t> Visitor<'t> for TopLevelVisitor<'_, 't> {
     fn name(&mut self, _: Identifier, _: Access) {}
 
     fn reference(&mut self, reference: &'t Reference, access: Access) {
@@ -76,7 +76,7 @@ impl<'t> Visitor<'t> for TopLevel<'_, 't> {
     }
 }
 
-impl<'t> StatementVisitor<'t> for TopLevel<'_, 't> {
+impl<'t> StatementVisitor<'t> for TopLevelVisitor<'_, 't> {
     fn names(&self) -> &'t NameTable {
         self.names
     }
@@ -85,5 +85,5 @@ impl<'t> StatementVisitor<'t> for TopLevel<'_, 't> {
         walk_statement(self, &action.kind);
     }
 
-    fn not_understood(&mut self) {}
+    fn unparsed_statement(&mut self) {}
 }

@@ -412,7 +412,9 @@ fn judge_file(project: &Project, path: &Path, modules: &Modules) -> Verdicts {
             let Some(list) = first.lists.first() else { return };
             let is_range = matches!(list.items.as_slice(), [item] if matches!(item.value, ArgumentValue::Section(_)));
             let symbol = resolved.symbol_at(id, first.name.name).map(|symbol| &resolved.symbol(symbol).kind);
-            if matches!(symbol, Some(SymbolKind::AssociateName { .. })) || !tree.source.texts.in_root(first.name.span) {
+            if matches!(symbol, Some(SymbolKind::AssociateName { .. }))
+                || !tree.source.texts.is_in_root(first.name.span)
+            {
                 return;
             }
             let (_, start, _) = tree.source.texts.locate(first.name.span);

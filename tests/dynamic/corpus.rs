@@ -22,7 +22,7 @@ fn insertion_is_neutral(project: &Project, path: &Path) -> Result<usize, String>
     let original = std::fs::read(path).map_err(|error| error.to_string())?;
     let view = project.view(path, original.as_slice());
     let result = analyse::<Infer>(&view, InferOptions::default());
-    let edited = edit::apply(&original, &result.insertions);
+    let edited = edit::apply_insertions(&original, &result.insertions);
     let complain = |problem: &str| Err(format!("{}: {problem}", path.display()));
     if edit::without_insertions(&edited, &result.insertions).as_deref() != Some(original.as_slice()) {
         return complain("taking the inserted lines out does not give the original");

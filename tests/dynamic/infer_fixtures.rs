@@ -89,10 +89,10 @@ fn specified(path: &Path, expected: &[u8], options: InferOptions) -> Result<(), 
     let project = Project::load(&[path.to_path_buf()], SourceOptions::default());
     let view = project.view(path, stripped_source.as_slice());
     let result = analyse::<Infer>(&view, options.clone());
-    if view.not_understood().is_empty() == path.to_string_lossy().contains("fixtures/slips") {
-        return Err(format!("not understood: {:?}", view.not_understood()).into());
+    if view.unparsed_statements().is_empty() == path.to_string_lossy().contains("fixtures/slips") {
+        return Err(format!("not understood: {:?}", view.unparsed_statements()).into());
     }
-    let inferred = edit::apply(&stripped_source, &result.insertions);
+    let inferred = edit::apply_insertions(&stripped_source, &result.insertions);
     if inferred != expected {
         let diff = edit::unified_diff(path, expected, &inferred);
         return Err(String::from_utf8_lossy(&diff).into_owned().into());

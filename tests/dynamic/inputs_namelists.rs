@@ -6,7 +6,9 @@
 
 use std::fmt::Write as _;
 
-use camfort_inputs::data::{Cursor, Fails, GroupEnd, GroupRead, NamelistEvent, NamelistVariable, Scanned, read_group};
+use camfort_inputs::data::{
+    Cursor, GroupEnd, GroupRead, IoCondition, NamelistEvent, NamelistVariable, Scanned, read_group,
+};
 use camfort_inputs::{DataType, Value};
 
 use crate::data_random::Random;
@@ -299,7 +301,7 @@ fn with_part(text: Option<&Value>, (first, last): (usize, usize), part: Option<&
     text.resize(5, b' ');
     part.resize(last + 1 - first, b' ');
     text[first - 1..last].copy_from_slice(&part);
-    Some(Value::text(&text))
+    Some(Value::from_text(&text))
 }
 
 /// Reads a case with this crate's reader, and prints the result in the Fortran program's format.
@@ -321,24 +323,24 @@ fn own(number: usize, case: &Case, out: &mut String) {
         let mut is_bad = false;
         let read_as = read_group(&mut cursor, name, &namelist_variables, case.comma, &mut |event| match event {
             NamelistEvent::Value(target, Scanned::Value(field)) => {
-                let cell = &mut cells[target.variable][target.number.unwrap()];
+                let cell = &mut cells[target.variable][target.element_index.unwrap()];
                 *cell = match target.substring {
                     Some(part) => with_part(cell.as_ref(), part, field.value.as_ref()),
                     None => field.value,
                 };
             }
             NamelistEvent::Value(_, Scanned::Null) | NamelistEvent::Ignored(..) => {}
-            NamelistEvent::Value(_, Scanned::Bad(_) | Scanned::End)
+            NamelistEvent::Value(_, Scanned::Invalid(_) | Scanned::EndOfFile)
             | NamelistEvent::UnknownName(..)
             | NamelistEvent::Subscript(..)
-            | NamelistEvent::TooMany(..)
+            | NamelistEvent::TooManyValues(..)
             | NamelistEvent::Malformed(..) => is_bad = true,
         });
-        let GroupRead { end, fails: failure } = read_as;
+        let GroupRead { end, io_condition: failure } = read_as;
         assert!(!is_bad || failure.is_some(), "case {number}");
         let status = match (failure, end) {
-            (Some(Fails::Error), _) => 1,
-            (Some(Fails::End), _) | (None, GroupEnd::Missing | GroupEnd::Open) => -1,
+            (Some(IoCondition::Error), _) => 1,
+            (Some(IoCondition::EndOfFile), _) | (None, GroupEnd::Missing | GroupEnd::Unclosed) => -1,
             (None, GroupEnd::Complete) => 0,
         };
         write!(out, "{number} {} {status}", read + 1).unwrap();

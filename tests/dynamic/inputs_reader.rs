@@ -229,14 +229,14 @@ fn own(number: usize, case: &Case, out: &mut String) {
             };
             for part in parts {
                 let scanned = match &steps {
-                    Some(steps) => formatted.item(&mut cursor, steps, part),
-                    None => list.item(&mut cursor, part),
+                    Some(steps) => formatted.read_item(&mut cursor, steps, part),
+                    None => list.read_item(&mut cursor, part),
                 };
                 match scanned {
                     Scanned::Value(field) => values.push(field.value),
                     Scanned::Null => values.push(None),
-                    Scanned::Bad(_) => status = 1,
-                    Scanned::End => status = -1,
+                    Scanned::Invalid(_) => status = 1,
+                    Scanned::EndOfFile => status = -1,
                 }
                 if status != 0 {
                     break;

@@ -165,7 +165,7 @@ pub fn a_quote_in_a_hollerith_constant_begins_no_text() {
 pub fn a_keyword_is_no_macro_in_front_of_a_subprogram() {
     let text = b"      contains\n     & elemental function f(s)\n";
     let options = PrescanOptions { form: FormChoice::Fixed, ..PrescanOptions::default() };
-    assert_eq!(nesting::parse(prescan("a.F", text.to_vec(), &options)).not_understood().count(), 1);
+    assert_eq!(nesting::parse(prescan("a.F", text.to_vec(), &options)).unparsed_statements().count(), 1);
 }
 
 pub fn lapack_round_trips() {
@@ -183,11 +183,11 @@ pub fn another_folder_round_trips() {
 pub fn a_macro_may_follow_the_prefix_module() {
     let text = b"module m\ninterface\nmodule KPP_REAL function f(a)\nend function\nend interface\nend\n";
     let tree = camfort_project::workspace::parse(std::path::Path::new("m.F90"), text, &Default::default());
-    assert_eq!((tree.not_understood().count(), tree.unbalanced.len()), (0, 0));
+    assert_eq!((tree.unparsed_statements().count(), tree.nesting_errors.len()), (0, 0));
 }
 
 pub fn a_second_type_is_no_macro() {
     let text = b"pure integer HOST real function f(a)\nend function\n";
     let tree = camfort_project::workspace::parse(std::path::Path::new("f.F90"), text, &Default::default());
-    assert_eq!(tree.not_understood().count(), 1);
+    assert_eq!(tree.unparsed_statements().count(), 1);
 }

@@ -5,7 +5,7 @@ use std::io::Read;
 use std::process::Stdio;
 
 use camfort_diagnostics::Example;
-use camfort_diagnostics::documented::assert_made_from;
+use camfort_diagnostics::documented::assert_up_to_date;
 use camfort_rs::RULES;
 
 use crate::common::{Folder, KERNEL};
@@ -406,7 +406,7 @@ fn services_get_findings_alone() {
 
 #[test]
 fn the_documented_rules_are_those_that_the_program_explains() {
-    assert_made_from("reference/rules.md", &Folder::with(&[]).run(&["explain", "--all"]).output);
+    assert_up_to_date("reference/rules.md", &Folder::with(&[]).run(&["explain", "--all"]).output);
 }
 
 #[test]
@@ -416,7 +416,7 @@ fn the_examples_of_the_rules_break_and_keep_them() {
         for (example, breaks_rule) in [(rule.bad_example, true), (rule.good_example, false)] {
             let (files, arguments): (Vec<(&str, &str)>, Vec<&str>) = match example {
                 Example::File(text) => (vec![("example.f90", text)], vec![command, "."]),
-                Example::Versions { before, now: after } => (
+                Example::Versions { before, after } => (
                     vec![("before/step.f90", before), ("now/step.f90", after)],
                     vec![command, "--base", "before", "now"],
                 ),

@@ -86,7 +86,7 @@ fn every_example_governs_its_statements() {
         let governed = |text: String| {
             let directives = parse("a.f90", &text);
             let [region] = &directives.regions[..] else { panic!("{text}") };
-            assert!(region.is_understood, "{text}");
+            assert!(region.is_well_formed, "{text}");
             region.statements.start.index()..region.statements.end.index()
         };
         for example in &examples.r#loop {
@@ -159,7 +159,7 @@ fn a_fault_spoils_its_whole_nest_and_no_other() {
     for faulty in ["!$omp crtical", "!$omp flush (a", "!$omp single", "!$omp do", "!$omp end master", "!$omp& nowait"] {
         let nest = |inner: &str| format!("!$omp parallel\n!$omp do\ndo\nend do\n{inner}\na = 1\n!$omp end parallel\n");
         let directives = parse("a.f90", &format!("{}{}end\n", nest(""), nest(faulty)));
-        let parsed_flags: Vec<bool> = directives.regions.iter().map(|region| region.is_understood).collect();
+        let parsed_flags: Vec<bool> = directives.regions.iter().map(|region| region.is_well_formed).collect();
         assert_eq!(parsed_flags[..4], [true, true, false, false], "{faulty}");
     }
 }

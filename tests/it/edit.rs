@@ -3,7 +3,9 @@
 use std::fs;
 use std::path::Path;
 
-use camfort_diagnostics::edit::{LineInsertion, WriteError, apply, unified_diff, without_insertions, write_atomically};
+use camfort_diagnostics::edit::{
+    LineInsertion, WriteError, apply_insertions, unified_diff, without_insertions, write_atomically,
+};
 use proptest::prelude::*;
 
 fn insertion(before_line: u32, text: &str) -> LineInsertion {
@@ -12,27 +14,27 @@ fn insertion(before_line: u32, text: &str) -> LineInsertion {
 
 #[test]
 fn a_line_goes_above_the_line_that_is_named() {
-    let edited = apply(b"a\nb\nc\n", &[insertion(3, "!= c2"), insertion(2, "!= b"), insertion(3, "!= c1")]);
+    let edited = apply_insertions(b"a\nb\nc\n", &[insertion(3, "!= c2"), insertion(2, "!= b"), insertion(3, "!= c1")]);
     assert_eq!(edited, b"a\n!= b\nb\n!= c2\n!= c1\nc\n");
 }
 
 #[test]
 fn the_line_end_is_that_of_the_line_below() {
-    let edited = apply(b"a\r\nb\n", &[insertion(1, "!= x"), insertion(2, "!= y")]);
+    let edited = apply_insertions(b"a\r\nb\n", &[insertion(1, "!= x"), insertion(2, "!= y")]);
     assert_eq!(edited, b"!= x\r\na\r\n!= y\nb\n");
 }
 
 #[test]
 fn a_missing_final_newline_stays_missing() {
-    assert_eq!(apply(b"a\r\nb", &[insertion(2, "!= y")]), b"a\r\n!= y\r\nb");
-    assert_eq!(apply(b"b", &[insertion(1, "!= y")]), b"!= y\nb");
+    assert_eq!(apply_insertions(b"a\r\nb", &[insertion(2, "!= y")]), b"a\r\n!= y\r\nb");
+    assert_eq!(apply_insertions(b"b", &[insertion(1, "!= y")]), b"!= y\nb");
 }
 
 #[test]
 fn tabs_lone_carriage_returns_nul_and_latin_1_stay() {
     let original = b"\tx = 1 ! caf\xe9\rmore\n\0\x80\n";
     let insertions = [insertion(2, "!= y")];
-    let edited = apply(original, &insertions);
+    let edited = apply_insertions(original, &insertions);
     assert_eq!(edited, b"\tx = 1 ! caf\xe9\rmore\n!= y\n\0\x80\n");
     assert_eq!(without_insertions(&edited, &insertions).unwrap(), original);
 }
@@ -40,7 +42,7 @@ fn tabs_lone_carriage_returns_nul_and_latin_1_stay() {
 #[test]
 fn a_byte_order_mark_stays_first() {
     let insertions = [insertion(1, "!= y")];
-    let edited = apply(b"\xef\xbb\xbfx = 1\n", &insertions);
+    let edited = apply_insertions(b"\xef\xbb\xbfx = 1\n", &insertions);
     assert_eq!(edited, b"\xef\xbb\xbf!= y\nx = 1\n");
     assert_eq!(without_insertions(&edited, &insertions).unwrap(), b"\xef\xbb\xbfx = 1\n");
 }
@@ -57,7 +59,7 @@ proptest! {
         lines in proptest::collection::vec(1u32..12, 0..6),
     ) {
         let insertions: Vec<_> = lines.iter().map(|&line| insertion(line, "!= access pointed(dim=1) :: a")).collect();
-        let edited = apply(&original, &insertions);
+        let edited = apply_insertions(&original, &insertions);
         prop_assert_eq!(without_insertions(&edited, &insertions).unwrap(), original);
     }
 }
@@ -65,7 +67,7 @@ proptest! {
 #[test]
 fn a_diff_has_the_headers_of_git_and_the_bytes_of_the_file() {
     let old = b"1\n2\n3\n4\n caf\xe9\n6\n7\n8\n9\n";
-    let new = apply(old, &[insertion(5, "!= y")]);
+    let new = apply_insertions(old, &[insertion(5, "!= y")]);
     let expected = b"--- a/src/a.f\n+++ b/src/a.f\n@@ -2,6 +2,7 @@\n 2\n 3\n 4\n+!= y\n  caf\xe9\n 6\n 7\n";
     assert_eq!(unified_diff(Path::new("./src/a.f"), old, &new), expected);
     assert_eq!(unified_diff(Path::new("/src/a.f"), old, &new), expected);

@@ -96,7 +96,7 @@ fn a_footprint_keeps_an_access_unless_another_goes_further_in_the_same_calls() {
     let mut footprint = Footprint::default();
     let mut add = |position, guard: &Condition| {
         footprint.add(LastAccess { position: constant(position), guard: guard.clone() }, None);
-        footprint.ends.iter().map(|access| access.position.as_constant().unwrap()).collect::<Vec<_>>()
+        footprint.last_accesses.iter().map(|access| access.position.as_constant().unwrap()).collect::<Vec<_>>()
     };
     assert_eq!(add(5, &Condition::True), [5]);
     assert_eq!(add(4, &mode), [5]);

@@ -34,7 +34,7 @@ fn the_inferred_specifications_hold_and_none_is_missing() {
         let stencil_findings: Vec<_> =
             outcome.findings.iter().filter(|finding| finding.rule.code.starts_with('S')).collect();
         assert!(stencil_findings.is_empty(), "{stencil_findings:#?}");
-        assert_eq!(outcome.verdicts.holding, outcome.verdicts.specifications, "{}", path.display());
+        assert_eq!(outcome.verdicts.holding_count, outcome.verdicts.specification_count, "{}", path.display());
     }
 }
 
@@ -46,7 +46,7 @@ fn check_counts_every_specification() {
     };
     for path in files_in("tests/fixtures/marked/check") {
         let written_count = std::fs::read_to_string(&path).unwrap().lines().filter(is_specification).count();
-        let checked_count = analyse_alone::<Check>(&path, CheckOptions::default()).verdicts.specifications;
+        let checked_count = analyse_alone::<Check>(&path, CheckOptions::default()).verdicts.specification_count;
         assert!(checked_count >= written_count, "{}: {checked_count} of {written_count}", path.display());
     }
 }
@@ -56,7 +56,8 @@ fn shapes_reports_nothing_in_the_corpus() {
     for path in files_in("corpus/examples") {
         for solver in [DecisionProcedure::Z3, DecisionProcedure::Native] {
             let (facts, levels) = (Vec::new(), Levels::default());
-            let options = ShapeOptions { solver, possible: false, facts, describe_reads: None, rules: RULES, levels };
+            let options =
+                ShapeOptions { solver, report_possible: false, facts, describe_reads: None, rules: RULES, levels };
             let mut findings = analyse_alone::<Shapes>(&path, options).findings;
             findings.retain(|finding| finding.rule.code.starts_with('A'));
             assert!(findings.is_empty(), "{solver:?}: {findings:#?}");

@@ -52,13 +52,13 @@ fn caught(rank: usize, right: &Reads, variants: &[Reads]) -> Vec<bool> {
     assert_eq!(specifications.len(), 1, "{specifications:?}");
     let (text, lines) = program(rank, &specifications[0].text, variants);
     let result = analyse::<Check>(&project.view(Path::new("variants.f90"), text.as_bytes()), CheckOptions::default());
-    assert_eq!(result.verdicts.specifications, variants.len());
+    assert_eq!(result.verdicts.specification_count, variants.len());
     let mut reported_lines = BTreeSet::new();
     for finding in &result.findings {
         assert!(CAUGHT.contains(&finding.rule.code), "{finding:?}");
         assert!(reported_lines.insert(finding.location.start.line), "two findings on one line: {finding:?}");
     }
-    assert_eq!(result.verdicts.holding, variants.len() - reported_lines.len());
+    assert_eq!(result.verdicts.holding_count, variants.len() - reported_lines.len());
     lines.iter().map(|line| reported_lines.contains(line)).collect()
 }
 

@@ -58,8 +58,8 @@ fn full_finding(path: &Path) -> Finding {
         Note::Inferred("stencil readOnce, pointed(dim=1)*forward(depth=1, dim=2) :: a".into()),
     ];
     let witness = r#"{"offset":[0,1],"isRead":true,"reference":"a(i, j+1)"}"#.to_owned();
-    finding.record(DataRecord::WITNESS, &serde_json::value::RawValue::from_string(witness).unwrap());
-    finding.record("more", &[1, 2]);
+    finding.add_record(DataRecord::WITNESS, &serde_json::value::RawValue::from_string(witness).unwrap());
+    finding.add_record("more", &[1, 2]);
     finding.suggestions = vec![Suggestion { location: location(path, 6, (37, 46)), replacement: "a(i+1, j)".into() }];
     finding.fix = Some(Fix {
         description: "Replace the specification by the inferred one",
@@ -121,10 +121,10 @@ fn document(format: Format, lowest_severity: Severity, cases: &[Case]) -> String
     let mut document = Document::new(&output, Contents::Findings);
     let mut text = document.head();
     for case in cases {
-        let report = Report::of_findings(&case.path, case.texts.as_ref(), case.findings.clone());
+        let report = Report::from_findings(&case.path, case.texts.as_ref(), case.findings.clone());
         text += &document.add(output.render(report)).unwrap().text;
     }
-    let tail = document.tail(|part| {
+    let tail = document.print_tail(|part| {
         text.push_str(part);
         io::Result::Ok(())
     });

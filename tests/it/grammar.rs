@@ -148,7 +148,7 @@ impl<'t> StatementVisitor<'t> for Accesses<'t> {
         walk_statement(self, &action.kind);
     }
 
-    fn not_understood(&mut self) {
+    fn unparsed_statement(&mut self) {
         self.found.push("not understood".to_string());
     }
 }

@@ -211,7 +211,7 @@ impl Program {
         let mut references: Vec<(&Reference, bool)> = Vec::new();
         let allocates = matches!(statement.kind, StatementKind::Allocate { .. });
         walk_references(&tree.names, &statement.kind, &mut |reference, access| {
-            references.push((reference, access.is_of_variable()));
+            references.push((reference, access.requires_variable()));
         });
         for (reference, is_target) in references {
             let classes = resolved.classify(tree, id, reference);
@@ -482,14 +482,14 @@ fn changed_shape(shape: &Shape, refactoring: Refactoring) -> Option<String> {
 fn key(tree: &Tree, resolved: &Resolved, symbol: SymbolId) -> String {
     let entry = resolved.symbol(symbol);
     let name = tree.names.text(entry.name);
-    if entry.declared.is_none() && entry.use_associated {
+    if entry.declaration_span.is_none() && entry.use_associated {
         // Look in the modules of the same file.
         let scope = resolved.used_modules(entry.scope);
         for (module, _) in scope {
             let unit = (tree.units.indices()).find(|&unit| tree.unit_path(unit) == module);
             let scope = unit.map(|unit| resolved.scope_of(tree.units[unit].first));
             if let Some(module_symbol) = scope.and_then(|scope| resolved.find(scope, entry.name))
-                && resolved.symbol(module_symbol).declared.is_some()
+                && resolved.symbol(module_symbol).declaration_span.is_some()
             {
                 return key(tree, resolved, module_symbol);
             }
@@ -558,8 +558,8 @@ fn suspicious(before: &Snapshot, new_source: &str) -> BTreeMap<usize, (UseClass,
         .flat_map(|array| &array.uses)
         .filter(|array_use| array_use.class < UseClass::NotCompared);
     uses.map(|array_use| {
-        let start = array_use.place.location().start;
-        (starts[start.line as usize - 1] + start.column as usize - 1, (array_use.class, array_use.why.clone()))
+        let start = array_use.location.location().start;
+        (starts[start.line as usize - 1] + start.column as usize - 1, (array_use.class, array_use.message.clone()))
     })
     .collect()
 }
@@ -633,7 +633,7 @@ fn try_out(program: &Program, class: &BTreeSet<String>, refactoring: Refactoring
         let findings = suspicious(&program.snapshot, &text);
         let positions: BTreeSet<usize> = findings.keys().copied().collect();
         assert_eq!(positions, expected, "left out of {}: {findings:#?}\n{text}", case());
-        let is_old = |(class, _): &(UseClass, String)| *class == UseClass::StillOld;
+        let is_old = |(class, _): &(UseClass, String)| *class == UseClass::Stale;
         assert!(findings.values().all(is_old), "left out of {}: {findings:#?}\n{text}", case());
         comparisons += 1;
         if is_addition {
@@ -666,7 +666,7 @@ fn try_out(program: &Program, class: &BTreeSet<String>, refactoring: Refactoring
         let findings = suspicious(&program.snapshot, &text);
         let expected = [new_position(faulty_reference.start)];
         assert!(findings.keys().eq(expected.iter()), "slip in {}: {findings:#?}\n{text}", case());
-        let is_unexplained = |(class, _): &(UseClass, String)| *class == UseClass::DiffersOtherwise;
+        let is_unexplained = |(class, _): &(UseClass, String)| *class == UseClass::UnexplainedChange;
         assert!(findings.values().all(is_unexplained), "slip in {}: {findings:#?}\n{text}", case());
         comparisons += 1;
     }

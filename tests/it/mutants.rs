@@ -74,7 +74,7 @@ impl Subject<'_> {
 
     /// Returns whether a reference is on one line, and does not come from a macro or an include.
     fn is_plain(&self, span: Span) -> bool {
-        let is_in_root_file = self.tree.source.texts.in_root(span) && span.end as usize <= self.bytes.len();
+        let is_in_root_file = self.tree.source.texts.is_in_root(span) && span.end as usize <= self.bytes.len();
         is_in_root_file && !self.text(span).contains('&') && self.text(span).contains('(')
     }
 
@@ -90,7 +90,7 @@ impl Subject<'_> {
         for access in computation.arrays.iter().flatten() {
             let names = computation.arrays.iter().flatten().filter(|other_access| {
                 other_access.array != access.array
-                    && other_access.usual.len() == access.usual.len()
+                    && other_access.default_dimensions.len() == access.default_dimensions.len()
                     && !other_access.spelling.contains('%')
             });
             let names: Vec<&str> = names.map(|other_access| other_access.spelling.as_str()).collect();
@@ -132,7 +132,7 @@ impl Subject<'_> {
                         add(Slip::SectionStart, Some(format!("{lower}-1:{rest}")));
                     }
                 }
-                Coordinate::Relative(axis, _) if read.is_plain => {
+                Coordinate::Relative(axis, _) if read.is_direct => {
                     for changed in [constant - 1, constant + 1] {
                         add(Slip::Offset, self.over(*axis, changed).filter(|_| changed != 0));
                     }
@@ -144,7 +144,7 @@ impl Subject<'_> {
                         add(Slip::Variable, self.over(*other_axis, constant));
                     }
                 }
-                Coordinate::Absolute(AbsoluteIndex { place: Some(code), .. }) => {
+                Coordinate::Absolute(AbsoluteIndex { encoded: Some(code), .. }) => {
                     if let DecodedIndex::Fixed(value) = DecodedIndex::decode(*code) {
                         add(Slip::FixedIndex, Some((value + 1).to_string()));
                     }
@@ -240,7 +240,7 @@ fn try_file(
 ) {
     let Ok(unspecified_source) = std::fs::read(path) else { return };
     let inferred = analyse::<Infer>(&project.view(path, unspecified_source.as_slice()), InferOptions::default());
-    let bytes = edit::apply(&unspecified_source, &inferred.insertions);
+    let bytes = edit::apply_insertions(&unspecified_source, &inferred.insertions);
     // Findings in the unchanged file would hide the finding for a slip.
     if check_of(project, path, &bytes).iter().any(is_told) {
         return;
@@ -274,7 +274,7 @@ fn try_file(
         // Inference without the existing specifications shows which elements the code now reads.
         let new_inference =
             analyse::<Infer>(&project.view(path, without_specifications(&text)), InferOptions::default());
-        let is_absorbed = edit::apply(&without_specifications(&text), &new_inference.insertions) == text;
+        let is_absorbed = edit::apply_insertions(&without_specifications(&text), &new_inference.insertions) == text;
         let counts = shares.entry((mutation, root.left.kind == ComputationKind::Access)).or_default();
         counts.tried += 1;
         counts.absorbed += usize::from(is_absorbed);

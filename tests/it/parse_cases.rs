@@ -48,7 +48,7 @@ fn faults(name: &str, case: &Case) -> Vec<String> {
     if form != case.form {
         faults.push(format!("{name}: is read in {form:?} form"));
     }
-    for (span, reason) in view.not_understood() {
+    for (span, reason) in view.unparsed_statements() {
         let (path, start, _) = view.texts().locate(span);
         faults.push(format!("{}:{}:{}: {reason}", path.display(), start.line, start.column));
     }

@@ -98,7 +98,7 @@ impl<'t> Subject<'t> {
     fn is_plain(&self, statement: StatementId) -> bool {
         let logical = &self.tree.source.statements[statement.index()];
         let range = self.range(statement);
-        let is_in_root_file = self.tree.source.texts.in_root(logical.span) && range.end <= self.code.len();
+        let is_in_root_file = self.tree.source.texts.is_in_root(logical.span) && range.end <= self.code.len();
         is_in_root_file
             && !self.code[range.clone()].contains(&b'\n')
             && !logical.from_macro
@@ -276,7 +276,7 @@ impl<'t> Subject<'t> {
             });
             match body.contains(&statement.index()) {
                 true => {
-                    let is_in_root_file = self.tree.source.texts.in_root(self.tree.statements[statement].span);
+                    let is_in_root_file = self.tree.source.texts.is_in_root(self.tree.statements[statement].span);
                     let is_known = occurrences.is_empty()
                         || (is_in_root_file && self.is_on_both_sides(statement, &do_loop.variable));
                     is_local &= is_known && !is_set;
@@ -343,7 +343,7 @@ fn try_file(
 ) {
     let Ok(unspecified_source) = std::fs::read(path) else { return };
     let inferred = analyse::<Infer>(&project.view(path, unspecified_source.as_slice()), InferOptions::default());
-    let code = edit::apply(&unspecified_source, &inferred.insertions);
+    let code = edit::apply_insertions(&unspecified_source, &inferred.insertions);
     let view = project.view(path, code.as_slice());
     if view.tree().source.is_preprocessed || !errors(project, path, &code).is_empty() {
         return;

@@ -327,7 +327,7 @@ proptest! {
             for computation in &result.inference.computations {
                 prop_assert!(view.texts().bytes(computation.span).len() <= bytes.len());
             }
-            let edited = edit::apply(&bytes, &result.insertions);
+            let edited = edit::apply_insertions(&bytes, &result.insertions);
             let original = edit::without_insertions(&edited, &result.insertions);
             prop_assert_eq!(original.as_deref(), Some(bytes.as_slice()));
             Parallel.check(&FileContext::new(&view));

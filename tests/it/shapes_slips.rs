@@ -82,7 +82,7 @@ impl<'t> Subject<'t> {
 
     /// Returns whether a span is on one line, and does not come from a macro or an include.
     fn is_plain(&self, span: Span) -> bool {
-        let is_in_root_file = self.tree.source.texts.in_root(span) && span.end as usize <= self.bytes.len();
+        let is_in_root_file = self.tree.source.texts.is_in_root(span) && span.end as usize <= self.bytes.len();
         is_in_root_file && !self.text(span).is_empty() && !self.text(span).contains(['&', '\n', '!'])
     }
 
@@ -359,7 +359,7 @@ impl<'p> Sessions<'p> {
             facts: Vec::new(),
             describe_reads: None,
             solver: DecisionProcedure::Z3,
-            possible,
+            report_possible: possible,
             rules: RULES,
             levels: Levels::default(),
         };

@@ -39,7 +39,7 @@ fn facts(assignment: &Assignment, row: &ArrayRow) -> BTreeMap<&'static str, Stri
         ("relation", or_dash(category.relation.map(Relation::name))),
         ("relativised", yes_or_no(category.relativised)),
         ("dims", row.dimensionality.to_string()),
-        ("refs", row.subscripts.to_string()),
+        ("refs", row.reference_count.to_string()),
         ("flow", assignment.flow_length.to_string()),
         ("shape", or_dash(row.shape.as_deref())),
         ("outcome", row.outcome.name().to_owned()),
@@ -189,7 +189,7 @@ fn every_file_has_a_survey() {
     assert!(files.len() > 150, "{} files", files.len());
     let project = Project::load(&files, SourceOptions::default());
     for path in files {
-        let counts = Counts::of_file(&analyse::<Survey>(&project.read(&path).unwrap(), SurveyOptions::default()));
+        let counts = Counts::from_file(&analyse::<Survey>(&project.read(&path).unwrap(), SurveyOptions::default()));
         assert_eq!(counts.outcomes.values().sum::<u64>(), counts.computations(), "{}", path.display());
         assert_eq!(
             counts.arrays.iter().map(|(&arrays, count)| u64::from(arrays) * count).sum::<u64>(),

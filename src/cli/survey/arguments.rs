@@ -34,7 +34,7 @@ pub(crate) struct SurveyArguments {
     #[command(flatten)]
     pub exclude: ExcludeArguments,
     /// Classify only every N-th file of each package, starting with the K-th; the shares 1/N to N/N cover all files
-    #[arg(long, value_name = "K/N", help_heading = "Files", value_parser = share)]
+    #[arg(long, value_name = "K/N", help_heading = "Files", value_parser = parse_share)]
     pub share: Option<Share>,
     /// Save the result for each source file to FILE, so that an interrupted run can resume: source files already
     /// recorded there are skipped, and the printed totals cover all of FILE
@@ -98,23 +98,23 @@ pub(crate) struct SurveyOutput {
     pub summary: bool,
 }
 
-/// The subset of the files that `--share` selects: the files whose index modulo `of` equals `number`.
+/// The subset of the files that `--share` selects: the files whose position modulo `count` equals `index`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Share {
     /// The index of the share, from 0.
-    pub number: usize,
+    pub index: usize,
     /// The number of shares.
-    pub of: usize,
+    pub count: usize,
 }
 
 /// Parses the value of `--share`. The error describes the valid values.
-fn share(text: &str) -> Result<Share, String> {
+fn parse_share(text: &str) -> Result<Share, String> {
     let numbers = text
         .split_once('/')
         .and_then(|(number, share_count)| Some((number.parse::<usize>().ok()?, share_count.parse().ok()?)));
     match numbers {
         Some((number, share_count)) if (1..=share_count).contains(&number) => {
-            Ok(Share { number: number - 1, of: share_count })
+            Ok(Share { index: number - 1, count: share_count })
         }
         _ => Err("expected two numbers, such as 1/4".into()),
     }

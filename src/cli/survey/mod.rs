@@ -41,13 +41,14 @@ pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyho
     }
     let flags = Flags { exclude: arguments.exclude.globs.clone(), ..arguments.source.flags() };
     let settings = Settings::load(&arguments.paths, flags, &arguments.source.config)?;
-    settings.report_refused(terminal);
-    let exclusions = Exclusions::new(&settings.exclude, &settings.exclude_below, None, settings.source.roots.clone())?;
-    let discovery = packages::find(&arguments.paths, arguments.packages, &exclusions)?;
+    settings.report_warnings(terminal);
+    let exclusions =
+        Exclusions::new(&settings.exclude, &settings.configured_exclusions, None, settings.source.roots.clone())?;
+    let discovery = packages::find_packages(&arguments.paths, arguments.packages, &exclusions)?;
     let driver = Driver::new(arguments.jobs)?;
     let analysis = SurveyOptions { paper: settings.stencils.paper };
-    let row_file = row_file(&arguments.output)?;
-    let rows = rows(&arguments.output, row_file.as_ref(), arguments.partial.is_some())?;
+    let row_file = create_row_file(&arguments.output)?;
+    let rows = row_writer(&arguments.output, row_file.as_ref(), arguments.partial.is_some())?;
     let partial = match &arguments.partial {
         Some(path) => Some(PartialFile::open(path, &PartialHeader::new(options_text(&settings.source, analysis)))?),
         None => None,
@@ -67,14 +68,14 @@ pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyho
         driver,
         share: arguments.share,
         rows,
-        places: FirstOccurrences::default(),
-        keeps: arguments.output.format.is_rows() || arguments.output.format == SurveyFormat::Html,
+        first_occurrences: FirstOccurrences::default(),
+        keeps_computations: arguments.output.format.is_rows() || arguments.output.format == SurveyFormat::Html,
         results: Mutex::new(Results { partial, ..Results::default() }),
         progress: Progress::new(2 * file_count, !arguments.quiet),
         file_count,
     };
     for package in &discovery.all {
-        run.package(package)?;
+        run.survey_package(package)?;
     }
     run.progress.finish();
     if let Some(rows) = &mut run.rows {
@@ -96,27 +97,27 @@ pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyho
         _ => results.study,
     };
     if !arguments.quiet && results.files > 0 {
-        terminal.note(&results.coverage.sentence(true));
+        terminal.note(&results.coverage.summary(true));
     }
     if !arguments.quiet && results.skipped > 0 {
         terminal.note(&format!("{} already done", counted(results.skipped as usize, "file")));
     }
     if !arguments.output.format.is_rows() {
-        let first_occurrences = arguments.partial.is_none().then_some(&run.places);
+        let first_occurrences = arguments.partial.is_none().then_some(&run.first_occurrences);
         print(&study, &arguments.output, first_occurrences, terminal)?;
     }
     Ok(exit)
 }
 
 /// Creates the output file for the per-computation rows, if the user requested that file.
-fn row_file(output: &SurveyOutput) -> anyhow::Result<Option<NewFile>> {
+fn create_row_file(output: &SurveyOutput) -> anyhow::Result<Option<NewFile>> {
     let path = output.output.as_ref().filter(|_| output.format.is_rows());
     let begin = |path: &PathBuf| NewFile::begin(path).with_context(|| format!("cannot write '{}'", path.display()));
     path.map(begin).transpose()
 }
 
 /// Returns the destination of the per-computation rows, if they are requested.
-fn rows(output: &SurveyOutput, file: Option<&NewFile>, has_partial: bool) -> anyhow::Result<Option<CsvRows>> {
+fn row_writer(output: &SurveyOutput, file: Option<&NewFile>, has_partial: bool) -> anyhow::Result<Option<CsvRows>> {
     if !output.format.is_rows() {
         return Ok(None);
     }
@@ -136,8 +137,8 @@ fn merge(arguments: &MergeArguments, terminal: &mut Terminal) -> anyhow::Result<
     }
     let (merged, notes) = partial_file::merge(&arguments.files, arguments.partial.as_deref())?;
     notes.iter().for_each(|note| terminal.note(&format!("note: {note}")));
-    if merged.met_again > 0 {
-        let files = counted(merged.met_again as usize, "file");
+    if merged.duplicate_count > 0 {
+        let files = counted(merged.duplicate_count as usize, "file");
         terminal.note(&format!("note: {files} found in several partial results, counted once"));
     }
     print(&merged.study, &arguments.output, None, terminal)?;
@@ -153,8 +154,8 @@ fn print(
 ) -> anyhow::Result<()> {
     let extent = match (output.summary, output.each) {
         (true, _) => LevelOfDetail::Summary,
-        (false, true) => LevelOfDetail::Each,
-        (false, false) => LevelOfDetail::Whole,
+        (false, true) => LevelOfDetail::PerPackage,
+        (false, false) => LevelOfDetail::Total,
     };
     let heading = Heading { date: Utc::now().format("%Y-%m-%d").to_string(), command: command_text() };
     let text = render(study, output.format, extent, &heading, first_occurrences);
@@ -163,7 +164,7 @@ fn print(
         SurveyFormat::Html => StreamSyntax::Markup,
         _ => StreamSyntax::Text,
     };
-    terminal.write_to(output.output.as_deref(), Some(syntax))?;
+    terminal.set_output(output.output.as_deref(), Some(syntax))?;
     Ok(terminal.print(text.as_bytes())?)
 }
 
@@ -183,7 +184,7 @@ fn command_text() -> String {
 fn options_text(options: &SourceOptions, analysis: SurveyOptions) -> String {
     let undefines = options.undefines.iter().map(|name| format!(" -U {name}"));
     let defines: Vec<String> = options.defines.iter().map(|define| format!(" -D {define}")).chain(undefines).collect();
-    let overrides: Vec<String> = options.forms.special().iter().map(|files| format!(", files {files}")).collect();
+    let overrides: Vec<String> = options.per_file.overrides().iter().map(|files| format!(", files {files}")).collect();
     format!(
         "paper {}, form {:?}, fixed line length {:?}, further configurations {}{}{}",
         analysis.paper,
@@ -204,8 +205,8 @@ struct SurveyRun {
     rows: Option<CsvRows>,
     /// Whether the individual computations are needed, to write one row for each or to list their locations. Otherwise
     /// only their counts are kept.
-    keeps: bool,
-    places: FirstOccurrences,
+    keeps_computations: bool,
+    first_occurrences: FirstOccurrences,
     results: Mutex<Results>,
     progress: Progress,
     file_count: usize,
@@ -227,15 +228,15 @@ struct Results {
 
 impl SurveyRun {
     /// Classifies the computations of a package's files.
-    fn package(&mut self, package: &Package) -> anyhow::Result<()> {
+    fn survey_package(&mut self, package: &Package) -> anyhow::Result<()> {
         let SurveyRun {
             driver,
             results,
             progress,
             share,
             rows,
-            places: first_occurrences,
-            keeps: returns_surveys,
+            first_occurrences,
+            keeps_computations: returns_surveys,
             file_count,
             ..
         } = self;
@@ -243,19 +244,20 @@ impl SurveyRun {
         let mut advance = || {
             progress.advance(1);
             let results = results.lock().unwrap_or_else(PoisonError::into_inner);
-            progress.describe(|| format!(", {} of {file_count} files, {} lines", results.files, results.lines));
+            progress.set_message(|| format!(", {} of {file_count} files, {} lines", results.files, results.lines));
         };
         // Each package is analysed by itself, so it must not include the files of another.
-        let headers = self.source.headers.below(std::slice::from_ref(&package.directory));
+        let headers = self.source.headers.with_directories(std::slice::from_ref(&package.directory));
         let options = SourceOptions { headers, ..self.source.clone() };
-        let project = driver.project(&package.files, &package.files, options, OtherFiles::Never, None, &mut advance);
+        let project =
+            driver.build_project(&package.files, &package.files, options, OtherFiles::Never, None, &mut advance);
         let session: Session<'_, Survey> = Session::new(&project, self.analysis);
-        let is_in_share = |number: usize| share.is_none_or(|share| number % share.of == share.number);
+        let is_in_share = |number: usize| share.is_none_or(|share| number % share.count == share.index);
         let numbered = package.files.iter().enumerate();
         let files: Vec<_> = numbered.filter(|(number, _)| is_in_share(*number)).map(|(_, path)| path.clone()).collect();
         let returns_surveys = *returns_surveys;
-        let work = |_: &_, view: &FileView<'_>| survey(results, &session, package, view, returns_surveys);
-        let failed = driver.each_file(
+        let work = |_: &_, view: &FileView<'_>| survey_file(results, &session, package, view, returns_surveys);
+        let failed = driver.for_each_file(
             &project,
             &files,
             |path| path.as_path(),
@@ -263,7 +265,11 @@ impl SurveyRun {
             |path, outcome| {
                 advance();
                 let outcome = outcome.unwrap_or_else(|failure| {
-                    results.lock().unwrap_or_else(PoisonError::into_inner).failures.push(sentence(&failure, path));
+                    results
+                        .lock()
+                        .unwrap_or_else(PoisonError::into_inner)
+                        .failures
+                        .push(failure_message(&failure, path));
                     Ok(None)
                 });
                 let write_result = outcome.and_then(|file_result| match (rows.as_mut(), file_result) {
@@ -284,7 +290,7 @@ impl SurveyRun {
 }
 
 /// Returns the error message for a file whose computations could not be classified.
-fn sentence(failure: &FileFailure, path: &Path) -> String {
+fn failure_message(failure: &FileFailure, path: &Path) -> String {
     match failure {
         FileFailure::Unreadable(reason) => format!("Cannot read '{}': {reason}", path.display()),
         FileFailure::Internal => failure.message(path),
@@ -293,7 +299,7 @@ fn sentence(failure: &FileFailure, path: &Path) -> String {
 
 /// Classifies the computations of a file that has no result yet, and saves the result at once. Returns the result if
 /// `returns_survey` is set. An `Err` concerns the partial results file, not the source file.
-fn survey(
+fn survey_file(
     results: &Mutex<Results>,
     session: &Session<'_, Survey>,
     package: &Package,
@@ -304,14 +310,14 @@ fn survey(
     let (file, digest) = (package.name_of(view.path()), Digest::new(view.bytes()));
     {
         let mut results = results();
-        let is_done = results.partial.as_ref().map_or(Ok(false), |partial| partial.is_done(&file, digest))?;
+        let is_done = results.partial.as_ref().map_or(Ok(false), |partial| partial.has_record(&file, digest))?;
         if is_done {
             results.skipped += 1;
             return Ok(None);
         }
     }
     let survey = session.analyse(view);
-    let (counts, coverage) = (Counts::of_file(&survey), Coverage::new(view));
+    let (counts, coverage) = (Counts::from_file(&survey), Coverage::new(view));
     let mut results = results();
     results.coverage.add(&coverage);
     results.files += 1;

@@ -11,7 +11,7 @@ const ACCESS_LIST: &str = "system.posix_acl_access";
 
 /// Metadata that could not be copied to the replacement of a file.
 #[derive(Debug)]
-pub(super) enum Lost {
+pub(super) enum LostMetadata {
     /// The owner or group, which only the superuser can change.
     Owner,
     /// An extended attribute.
@@ -23,19 +23,19 @@ pub(super) enum Lost {
 /// # Errors
 ///
 /// If a system call fails for another reason.
-pub(super) fn transfer(old: &Path, metadata: &Metadata, new: &File) -> io::Result<Option<Lost>> {
-    if !give_owner(new, metadata)? {
-        return Ok(Some(Lost::Owner));
+pub(super) fn copy_metadata(old: &Path, metadata: &Metadata, new: &File) -> io::Result<Option<LostMetadata>> {
+    if !copy_owner(new, metadata)? {
+        return Ok(Some(LostMetadata::Owner));
     }
-    let lost_attribute = give_attributes(old, new)?;
+    let lost_attribute = copy_attributes(old, new)?;
     // Set the mode last: changing the owner or the access control list alters it.
     new.set_permissions(metadata.permissions())?;
-    Ok(lost_attribute.map(Lost::Attribute))
+    Ok(lost_attribute.map(LostMetadata::Attribute))
 }
 
 /// Copies the owner and group, and returns whether that was permitted.
 #[cfg(unix)]
-fn give_owner(new: &File, old: &Metadata) -> io::Result<bool> {
+fn copy_owner(new: &File, old: &Metadata) -> io::Result<bool> {
     use std::os::unix::fs::{MetadataExt, fchown};
     let owner = |metadata: &Metadata| (metadata.uid(), metadata.gid());
     if owner(&new.metadata()?) == owner(old) {
@@ -52,13 +52,13 @@ fn give_owner(new: &File, old: &Metadata) -> io::Result<bool> {
 }
 
 #[cfg(not(unix))]
-fn give_owner(_: &File, _: &Metadata) -> io::Result<bool> {
+fn copy_owner(_: &File, _: &Metadata) -> io::Result<bool> {
     Ok(true)
 }
 
 /// Copies the extended attributes, and returns the first one that could not be set.
 #[cfg(unix)]
-fn give_attributes(old: &Path, new: &File) -> io::Result<Option<OsString>> {
+fn copy_attributes(old: &Path, new: &File) -> io::Result<Option<OsString>> {
     use xattr::FileExt;
     let names = match xattr::list(old) {
         Ok(names) => names.collect::<Vec<OsString>>(),
@@ -81,6 +81,6 @@ fn give_attributes(old: &Path, new: &File) -> io::Result<Option<OsString>> {
 }
 
 #[cfg(not(unix))]
-fn give_attributes(_: &Path, _: &File) -> io::Result<Option<OsString>> {
+fn copy_attributes(_: &Path, _: &File) -> io::Result<Option<OsString>> {
     Ok(None)
 }

@@ -24,17 +24,17 @@ impl LineChange {
         self.lines.iter().map(|line| std::str::from_utf8(line).ok()).collect()
     }
 
-    fn first(&self) -> usize {
+    fn start_index(&self) -> usize {
         self.first_line.max(1) as usize - 1
     }
 
-    fn end(&self) -> usize {
-        self.first() + self.line_count as usize
+    fn end_index(&self) -> usize {
+        self.start_index() + self.line_count as usize
     }
 }
 
 /// Sorts changes by position and removes duplicates. If two changes conflict, the first one wins.
-pub fn in_turn<'c>(changes: impl Iterator<Item = &'c LineChange>) -> Vec<LineChange> {
+pub fn sorted_without_conflicts<'c>(changes: impl Iterator<Item = &'c LineChange>) -> Vec<LineChange> {
     let mut next = 0;
     let mut changes: Vec<LineChange> = changes.collect::<BTreeSet<_>>().into_iter().cloned().collect();
     changes.retain(|change| {
@@ -47,27 +47,27 @@ pub fn in_turn<'c>(changes: impl Iterator<Item = &'c LineChange>) -> Vec<LineCha
 
 /// Applies sorted, non-overlapping changes to a text. The part of a change beyond the last line is ignored. Each new
 /// line gets the line end of the line that it replaces, and all other bytes are preserved.
-pub fn change(original: &[u8], changes: &[LineChange]) -> Vec<u8> {
+pub fn apply_changes(original: &[u8], changes: &[LineChange]) -> Vec<u8> {
     let (mark, text) = split_byte_order_mark(original);
     let lines = lines(text);
     let mut result = mark.to_vec();
     let mut next = 0;
     for change in changes {
-        let first = change.first().clamp(next, lines.len());
+        let first = change.start_index().clamp(next, lines.len());
         lines[next..first].iter().for_each(|line| result.extend_from_slice(line));
         let end = line_end_at(&lines, first.min(lines.len().saturating_sub(1)), line_end(text));
         for line in &change.lines {
             result.extend_from_slice(line);
             result.extend_from_slice(end);
         }
-        next = change.end().clamp(first, lines.len());
+        next = change.end_index().clamp(first, lines.len());
     }
     lines[next..].iter().for_each(|line| result.extend_from_slice(line));
     result
 }
 
 /// Returns whether `edited` differs from `original` by exactly these changes. This function is implemented
-/// independently of [`change`], so it can verify the result of `change`.
+/// independently of [`apply_changes`], so it can verify the result of `change`.
 pub fn is_change_of(edited: &[u8], original: &[u8], changes: &[LineChange]) -> bool {
     let (old_mark, old) = split_byte_order_mark(original);
     let (new_mark, new) = split_byte_order_mark(edited);
@@ -75,7 +75,7 @@ pub fn is_change_of(edited: &[u8], original: &[u8], changes: &[LineChange]) -> b
     let (old, new) = (lines(old), lines(new));
     let (mut old_index, mut new_index) = (0, 0);
     for change in changes {
-        while old_index < change.first() {
+        while old_index < change.start_index() {
             if old.get(old_index).is_none() || old.get(old_index) != new.get(new_index) {
                 return false;
             }
@@ -106,7 +106,7 @@ mod tests {
     fn lines_are_replaced_removed_and_added() {
         let text = b"one\r\ntwo\nthree\nfour";
         let changes = [line_change(1, 1, &["1", "1b"]), line_change(2, 0, &["1c"]), line_change(3, 1, &[])];
-        let edited = change(text, &changes);
+        let edited = apply_changes(text, &changes);
         assert_eq!(edited, b"1\r\n1b\r\n1c\ntwo\nfour");
         assert!(is_change_of(&edited, text, &changes));
         assert!(!is_change_of(b"1\r\n1b\r\n1c\ntwo\nfive", text, &changes));
@@ -131,7 +131,7 @@ mod tests {
                 changes.push(LineChange { first_line, line_count: replaced, lines: lines.iter().map(|line| line.as_bytes().to_vec()).collect() });
                 next = first_line + replaced;
             }
-            let edited = change(text.as_bytes(), &changes);
+            let edited = apply_changes(text.as_bytes(), &changes);
             prop_assert!(is_change_of(&edited, text.as_bytes(), &changes));
         }
     }

@@ -10,7 +10,7 @@ use similar::{Algorithm, DiffOp, capture_diff_slices, group_diff_ops};
 use crate::paths;
 
 /// The number of context lines around a change, as in `diff -u` and git.
-const CONTEXT: usize = 3;
+const CONTEXT_LINES: usize = 3;
 
 /// Returns the operations that turn one sequence into another.
 ///
@@ -38,14 +38,14 @@ pub fn unified_diff(path: &Path, old: &[u8], new: &[u8]) -> Vec<u8> {
     let new_lines: Vec<&[u8]> = new.split_inclusive(|&byte| byte == b'\n').collect();
     let operations = differences(Algorithm::Myers, &old_lines, &new_lines);
     let mut result = Vec::new();
-    for group in group_diff_ops(operations, CONTEXT) {
+    for group in group_diff_ops(operations, CONTEXT_LINES) {
         let (Some(first), Some(last)) = (group.first(), group.last()) else { continue };
         if result.is_empty() {
             result.extend(header(path));
         }
         let old_range = first.old_range().start..last.old_range().end;
         let new_range = first.new_range().start..last.new_range().end;
-        result.extend_from_slice(format!("@@ -{} +{} @@\n", numbers(old_range), numbers(new_range)).as_bytes());
+        result.extend_from_slice(format!("@@ -{} +{} @@\n", hunk_range(old_range), hunk_range(new_range)).as_bytes());
         for operation in &group {
             write_operation(&mut result, operation, &old_lines, &new_lines);
         }
@@ -57,7 +57,8 @@ pub fn unified_diff(path: &Path, old: &[u8], new: &[u8]) -> Vec<u8> {
 fn header(path: &Path) -> Vec<u8> {
     let leads_up = path.components().any(|component| component == Component::ParentDir);
     let working_directory = std::env::current_dir().unwrap_or_default();
-    let path = if leads_up { paths::below(&working_directory, &paths::resolved(path)) } else { path.to_path_buf() };
+    let path =
+        if leads_up { paths::strip_root(&working_directory, &paths::normalised(path)) } else { path.to_path_buf() };
     let name = path.as_os_str().as_encoded_bytes();
     let relative: &[u8] = &name[name.iter().take_while(|&&byte| byte == b'/').count()..];
     let relative = relative.strip_prefix(b"./").unwrap_or(relative);
@@ -88,7 +89,7 @@ fn quoted_as_git_does(name: &[u8]) -> Vec<u8> {
 }
 
 /// Formats a range for a hunk header as first line and line count. An empty range uses the preceding line.
-fn numbers(range: Range<usize>) -> String {
+fn hunk_range(range: Range<usize>) -> String {
     match range.len() {
         0 => format!("{},0", range.start),
         1 => format!("{}", range.start + 1),

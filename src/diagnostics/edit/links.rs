@@ -21,7 +21,7 @@ const MAX_LINKS: usize = 256;
 /// [`io::ErrorKind::PermissionDenied`] with a message that names the link, or the error of the system.
 pub fn refuse_escaping_links(path: &Path) -> io::Result<()> {
     let path = std::path::absolute(path)?;
-    let (destination, links) = follow(&path)?;
+    let (destination, links) = follow_links(&path)?;
     let is_concealed = |name: &&OsStr| paths::is_hidden(name) && !path.iter().any(|component| component == *name);
     for link in links {
         let Some(tree) = link.parent().and_then(source_tree) else { continue };
@@ -38,7 +38,7 @@ pub fn refuse_escaping_links(path: &Path) -> io::Result<()> {
 }
 
 /// Resolves an absolute path as the system does. Returns the destination and every link on the way to it.
-fn follow(path: &Path) -> io::Result<(PathBuf, Vec<PathBuf>)> {
+fn follow_links(path: &Path) -> io::Result<(PathBuf, Vec<PathBuf>)> {
     let (mut resolved, mut rest, mut links) = (PathBuf::new(), path.to_path_buf(), Vec::new());
     loop {
         let mut components = rest.components();
@@ -64,8 +64,8 @@ fn follow(path: &Path) -> io::Result<(PathBuf, Vec<PathBuf>)> {
 /// Returns the root of the source tree that contains a directory: its git work tree, else its project, else the
 /// working directory. The home directory is not a source tree, because its links are the user's own.
 fn source_tree(directory: &Path) -> Option<PathBuf> {
-    let home_directory = env::home_dir().map(|path| paths::real(&path));
+    let home_directory = env::home_dir().map(|path| paths::canonical(&path));
     let working_directory = env::current_dir().ok().filter(|path| directory.starts_with(path));
-    let candidates = [paths::work_tree(directory), paths::project(directory), working_directory.as_deref()];
+    let candidates = [paths::work_tree_root(directory), paths::project_root(directory), working_directory.as_deref()];
     candidates.into_iter().flatten().find(|tree| Some(*tree) != home_directory.as_deref()).map(Path::to_path_buf)
 }

@@ -1,8 +1,8 @@
 //! Edits of source files, in whole lines.
 //!
-//! Edits are kept simple enough to verify before writing. An insertion is a list of [`LineInsertion`]s. [`apply`]
+//! Edits are kept simple enough to verify before writing. An insertion is a list of [`LineInsertion`]s. [`apply_insertions`]
 //! produces the new text, and [`without_insertions`] removes the lines again so that the caller can compare with the
-//! original. A replacement is a list of [`LineChange`]s, applied by [`change()`] and verified by [`is_change_of`].
+//! original. A replacement is a list of [`LineChange`]s, applied by [`apply_changes()`] and verified by [`is_change_of`].
 //! [`write_atomically`] replaces a file in one step or not at all. [`unified_diff`] shows an edit to the user.
 //!
 //! A *line* ends with LF or CRLF. In a text without any LF, lines end with CR. Otherwise a lone CR is an ordinary byte.
@@ -18,12 +18,12 @@ mod temporary;
 mod wrap;
 mod write;
 
-pub use change::{LineChange, change, in_turn, is_change_of};
+pub use change::{LineChange, apply_changes, is_change_of, sorted_without_conflicts};
 pub use diff::{differences, unified_diff};
 pub use links::refuse_escaping_links;
 pub use repair::repaired_line;
 pub use temporary::remove_all as remove_temporary_files;
-pub use wrap::wrapped;
+pub use wrap::wrap_insertions;
 pub use write::{NewFile, WriteError, write_atomically, write_new};
 
 /// The byte order mark that some editors put at the start of UTF-8 text. It belongs to no line.
@@ -41,29 +41,29 @@ pub struct LineInsertion {
 
 /// Returns the text with the lines inserted. Insertions above the same line keep their order. Each inserted line ends
 /// like the line below it (LF, CRLF or CR). All other bytes are preserved.
-pub fn apply(original: &[u8], insertions: &[LineInsertion]) -> Vec<u8> {
+pub fn apply_insertions(original: &[u8], insertions: &[LineInsertion]) -> Vec<u8> {
     let (_, text) = split_byte_order_mark(original);
     if text.is_empty() {
         // There is no line to insert above.
         return original.to_vec();
     }
-    let insertions = in_order(insertions, lines(text).len()).into_iter();
+    let insertions = sorted_insertions(insertions, lines(text).len()).into_iter();
     let to_change = |(index, insertion): (usize, &LineInsertion)| LineChange {
         first_line: index as u32 + 1,
         line_count: 0,
         lines: vec![insertion.text.clone()],
     };
-    change(original, &insertions.map(to_change).collect::<Vec<_>>())
+    apply_changes(original, &insertions.map(to_change).collect::<Vec<_>>())
 }
 
-/// Undoes [`apply`]. Returns `None` if an inserted line is not at its expected position.
+/// Undoes [`apply_insertions`]. Returns `None` if an inserted line is not at its expected position.
 pub fn without_insertions(edited: &[u8], insertions: &[LineInsertion]) -> Option<Vec<u8>> {
     let (mark, text) = split_byte_order_mark(edited);
     let lines = lines(text);
     let mut result = mark.to_vec();
     let mut rest = lines.iter();
     let mut copied_lines = 0;
-    for (number, insertion) in in_order(insertions, lines.len().saturating_sub(insertions.len())) {
+    for (number, insertion) in sorted_insertions(insertions, lines.len().saturating_sub(insertions.len())) {
         for line in rest.by_ref().take(number - copied_lines) {
             result.extend_from_slice(line);
         }
@@ -77,7 +77,7 @@ pub fn without_insertions(edited: &[u8], insertions: &[LineInsertion]) -> Option
 }
 
 /// Stably sorts the insertions by their zero-based line index, which is clamped to the last line.
-fn in_order(insertions: &[LineInsertion], line_count: usize) -> Vec<(usize, &LineInsertion)> {
+fn sorted_insertions(insertions: &[LineInsertion], line_count: usize) -> Vec<(usize, &LineInsertion)> {
     let last = line_count.saturating_sub(1);
     let mut ordered: Vec<_> =
         insertions.iter().map(|insertion| ((insertion.before_line.max(1) as usize - 1).min(last), insertion)).collect();

@@ -6,7 +6,7 @@ use super::LineChange;
 use crate::Suggestion;
 
 /// The maximum length of a line in free form, before Fortran 2023.
-const FREE_COLUMNS: usize = 132;
+const MAX_FREE_FORM_COLUMNS: usize = 132;
 
 /// The number of columns before the statement in fixed form.
 const LABEL_COLUMNS: usize = 6;
@@ -34,7 +34,7 @@ pub fn repaired_line(source: &Prescanned, line: u32, suggestions: &[&Suggestion]
 
 fn keeps_columns(source: &Prescanned, old: &[u8], new: &[u8]) -> bool {
     match (source.form, source.columns) {
-        (SourceForm::Free, _) => new.len() <= old.len() || new.trim_ascii_end().len() <= FREE_COLUMNS,
+        (SourceForm::Free, _) => new.len() <= old.len() || new.trim_ascii_end().len() <= MAX_FREE_FORM_COLUMNS,
         (SourceForm::Fixed, None) => true,
         // A shorter line would pull a sequence number into the statement.
         (SourceForm::Fixed, Some(columns)) => {

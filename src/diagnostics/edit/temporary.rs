@@ -10,15 +10,15 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use tempfile::NamedTempFile;
 
 /// The temporary files that currently exist. It is global because signals are delivered to the whole process.
-static EXISTING: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
+static EXISTING_FILES: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
 
-fn existing() -> MutexGuard<'static, BTreeSet<PathBuf>> {
-    EXISTING.lock().unwrap_or_else(PoisonError::into_inner)
+fn lock_existing_files() -> MutexGuard<'static, BTreeSet<PathBuf>> {
+    EXISTING_FILES.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// Removes all temporary files and prevents the creation of new ones. Call it only just before the process ends.
 pub fn remove_all() {
-    let existing = existing();
+    let existing = lock_existing_files();
     for path in existing.iter() {
         // Nothing can be done if the removal fails.
         let _ = std::fs::remove_file(path);
@@ -42,7 +42,7 @@ impl Temporary {
         if let Some(permissions) = permissions {
             builder.permissions(permissions);
         }
-        let mut existing = existing();
+        let mut existing = lock_existing_files();
         let file = builder.tempfile_in(directory)?;
         let path = file.path().to_path_buf();
         existing.insert(path.clone());
@@ -70,12 +70,12 @@ impl Write for Temporary {
     }
 }
 
-/// An entry in [`EXISTING`]. It lives as long as the temporary file exists under that path.
+/// An entry in [`EXISTING_FILES`]. It lives as long as the temporary file exists under that path.
 #[derive(Debug)]
 struct Registration(PathBuf);
 
 impl Drop for Registration {
     fn drop(&mut self) {
-        existing().remove(&self.0);
+        lock_existing_files().remove(&self.0);
     }
 }

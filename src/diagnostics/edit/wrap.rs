@@ -5,7 +5,7 @@ use super::LineInsertion;
 /// Wraps the inserted lines after blanks, `*` and `+`, so that they fit in `columns` characters where possible. A
 /// continued line ends with `&`. The next line repeats the indentation, comment sign and marker, followed by `&`.
 /// Nothing is wrapped if `columns` is `None`.
-pub fn wrapped(insertions: Vec<LineInsertion>, columns: Option<usize>) -> Vec<LineInsertion> {
+pub fn wrap_insertions(insertions: Vec<LineInsertion>, columns: Option<usize>) -> Vec<LineInsertion> {
     let Some(columns) = columns else { return insertions };
     insertions.into_iter().flat_map(|insertion| wrap(insertion, columns)).collect()
 }
@@ -23,7 +23,7 @@ fn wrap(insertion: LineInsertion, columns: usize) -> Vec<LineInsertion> {
     let mut begin = head.to_owned();
     while begin.chars().count() + rest.chars().count() > columns {
         let available_width = columns.saturating_sub(begin.chars().count() + " &".len());
-        let Some(break_position) = break_before(rest, available_width) else { break };
+        let Some(break_position) = wrap_position(rest, available_width) else { break };
         let (part, after) = rest.split_at(break_position);
         lines.push(format!("{begin}{} &", part.trim_end()));
         begin = format!("{head}& ");
@@ -36,7 +36,7 @@ fn wrap(insertion: LineInsertion, columns: usize) -> Vec<LineInsertion> {
 
 /// Returns the last position at which `text` can be wrapped with at most `available_width` characters before it. If there is none,
 /// returns the first position at which it can be wrapped.
-fn break_before(text: &str, available_width: usize) -> Option<usize> {
+fn wrap_position(text: &str, available_width: usize) -> Option<usize> {
     let break_points =
         text.char_indices().filter(|(position, sign)| matches!(sign, ' ' | '*' | '+') && *position + 1 < text.len());
     let ends =
@@ -57,7 +57,7 @@ mod tests {
 
     fn lines(text: &str, columns: usize) -> Vec<String> {
         let insertion = LineInsertion { before_line: 1, text: text.into() };
-        let lines = wrapped(vec![insertion], Some(columns));
+        let lines = wrap_insertions(vec![insertion], Some(columns));
         lines.into_iter().map(|line| String::from_utf8(line.text).expect("text")).collect()
     }
 

@@ -5,7 +5,7 @@ use std::fs::{self, File, Metadata, OpenOptions};
 use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
 
-use super::attributes::{Lost, transfer};
+use super::attributes::{LostMetadata, copy_metadata};
 use super::links::refuse_escaping_links;
 use super::temporary::Temporary;
 
@@ -64,10 +64,10 @@ pub fn write_atomically(path: &Path, original: &[u8], new: &[u8]) -> Result<(), 
     let folder = real.parent().unwrap_or(Path::new("."));
     let mut temporary = Temporary::new_in(folder, None).map_err(system)?;
     temporary.write_all(new).map_err(system)?;
-    match transfer(&real, &metadata, temporary.as_file()).map_err(system)? {
+    match copy_metadata(&real, &metadata, temporary.as_file()).map_err(system)? {
         None => {}
-        Some(Lost::Owner) => return Err(WriteError::OwnerLost(path.to_path_buf())),
-        Some(Lost::Attribute(attribute)) => {
+        Some(LostMetadata::Owner) => return Err(WriteError::OwnerLost(path.to_path_buf())),
+        Some(LostMetadata::Attribute(attribute)) => {
             return Err(WriteError::AttributeLost { path: path.to_path_buf(), attribute });
         }
     }
@@ -120,7 +120,7 @@ impl NewFile {
         }
         let path = fs::canonicalize(path).unwrap_or_else(|_| path.to_path_buf());
         let folder = path.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."));
-        let permissions = metadata.map(|metadata| metadata.permissions()).or_else(usual_permissions);
+        let permissions = metadata.map(|metadata| metadata.permissions()).or_else(default_permissions);
         let temporary = Temporary::new_in(folder, permissions)?;
         Ok(NewFile { path, output: BufWriter::new(Sink::Temporary(temporary)) })
     }
@@ -180,7 +180,7 @@ impl Write for Sink {
 
 /// Returns the default permissions of a new file, to which the umask applies. A temporary file would otherwise be
 /// private to its owner.
-fn usual_permissions() -> Option<fs::Permissions> {
+fn default_permissions() -> Option<fs::Permissions> {
     #[cfg(unix)]
     {
         use std::os::unix::fs::PermissionsExt;

@@ -1,7 +1,7 @@
 //! The `concise` format: one line per finding or entry, in the `path:line:column: …` style of compilers.
 
 use super::piece::Piece;
-use super::quotation::place;
+use super::quotation::position_text;
 use crate::{Entry, Finding, Location, Report};
 
 /// Renders the entries of one file and the findings with the `selected` indices, sorted by location.
@@ -9,13 +9,13 @@ pub fn render<E: Entry>(report: &Report<'_, E>, selected: &[usize]) -> Vec<Piece
     let mut lines: Vec<(Location, Piece)> = Vec::new();
     for &number in selected {
         let finding = &report.findings[number];
-        lines.push((finding.location.clone(), Piece::of_finding(number, line(finding))));
+        lines.push((finding.location.clone(), Piece::for_finding(number, render_finding(finding))));
     }
     if let (Some(texts), Some((_, entries))) = (report.texts, &report.listing) {
         for (span, sentence) in entries.iter().flat_map(Entry::sentences) {
             let location = Location::from_span(texts, span);
-            let text = format!("{}: {sentence}\n", place(&location.path, location.start));
-            lines.push((location, Piece::of_listing(text)));
+            let text = format!("{}: {sentence}\n", position_text(&location.path, location.start));
+            lines.push((location, Piece::for_listing(text)));
         }
         lines.sort_by(|(left, _), (right, _)| (&left.path, left.start).cmp(&(&right.path, right.start)));
     }
@@ -23,7 +23,13 @@ pub fn render<E: Entry>(report: &Report<'_, E>, selected: &[usize]) -> Vec<Piece
 }
 
 /// Renders one finding on one line, with its details after the message.
-pub fn line(finding: &Finding) -> String {
+pub fn render_finding(finding: &Finding) -> String {
     let Finding { rule, severity, location, .. } = finding;
-    format!("{}: {} {}: {}\n", place(&location.path, location.start), rule.code, severity.name(), finding.text())
+    format!(
+        "{}: {} {}: {}\n",
+        position_text(&location.path, location.start),
+        rule.code,
+        severity.name(),
+        finding.text()
+    )
 }

@@ -9,14 +9,14 @@ use annotate_snippets::{Annotation, AnnotationKind, Group, Level, Origin, Snippe
 use camfort_source::{LineColumn, SourceText, SourceTexts};
 
 use super::piece::Piece;
-use super::quotation::{self, place, printable};
+use super::quotation::{self, position_text, printable};
 use super::style::Palette;
 use crate::{Entry, Finding, Location, Mark, Report, Severity};
 
 /// The maximum number of lines shown of a long statement.
-const MAX_EXCERPT_LENGTH: u32 = 6;
+const MAX_EXCERPT_LINES: u32 = 6;
 /// The number of lines around a marked location that may be shown when another marked location is nearby.
-const CONTEXT: u32 = 3;
+const CONTEXT_LINES: u32 = 3;
 /// The maximum number of characters shown of a line. Generated code can have lines of megabytes.
 const MAX_LINE_LENGTH: usize = 400;
 
@@ -30,11 +30,11 @@ pub fn render<E: Entry>(
 ) -> Vec<Piece> {
     let to_piece = |&number: &usize| {
         let text = render_finding(&report.findings[number], report.texts, palette, rule_url);
-        Piece::of_finding(number, text + "\n")
+        Piece::for_finding(number, text + "\n")
     };
     let mut pieces: Vec<Piece> = selected.iter().map(to_piece).collect();
     if let (Some(texts), Some((_, entries))) = (report.texts, &report.listing) {
-        pieces.push(Piece::of_listing(entries.iter().map(|entry| render_entry(texts, entry, palette)).collect()));
+        pieces.push(Piece::for_listing(entries.iter().map(|entry| render_entry(texts, entry, palette)).collect()));
     }
     pieces
 }
@@ -68,7 +68,7 @@ fn render_finding(finding: &Finding, texts: Option<&SourceTexts>, palette: &Pale
     for text in finding.remarks() {
         group = group.element(Level::NOTE.message(printable(text)));
     }
-    for text in finding.inferred() {
+    for text in finding.inferred_specifications() {
         group = group.element(Level::NOTE.with_name("inferred").message(text));
     }
     if let Some(text) = &finding.help {
@@ -140,13 +140,13 @@ fn excerpts(texts: &SourceTexts, finding: &Finding) -> Vec<Excerpt> {
 fn excerpt(source: &SourceText, source_marks: &[&Mark]) -> Option<Excerpt> {
     let last_of = |mark: &Mark| {
         let Location { start, end, .. } = &mark.location;
-        end.line.max(start.line).min(start.line + MAX_EXCERPT_LENGTH - 1)
+        end.line.max(start.line).min(start.line + MAX_EXCERPT_LINES - 1)
     };
     let first_line = source_marks.iter().map(|mark| mark.location.start.line).min()?;
     let last_line = source_marks.iter().map(|mark| last_of(mark)).max()?.min(source.line_count().max(first_line));
     let context_lines = |mark: &&Mark| {
-        let first = mark.location.start.line.saturating_sub(CONTEXT).max(first_line);
-        first..=last_of(mark).saturating_add(CONTEXT).min(last_line)
+        let first = mark.location.start.line.saturating_sub(CONTEXT_LINES).max(first_line);
+        first..=last_of(mark).saturating_add(CONTEXT_LINES).min(last_line)
     };
     let copied: BTreeSet<u32> = source_marks.iter().flat_map(context_lines).collect();
     let mut text = String::new();
@@ -155,7 +155,7 @@ fn excerpt(source: &SourceText, source_marks: &[&Mark]) -> Option<Excerpt> {
     for number in copied {
         text.extend((next..number).map(|_| '\n'));
         starts.insert(number, text.len());
-        text.push_str(&shortened(source.line(number)));
+        text.push_str(&shortened_line(source.line(number)));
         text.push('\n');
         next = number + 1;
     }
@@ -179,7 +179,7 @@ fn excerpt(source: &SourceText, source_marks: &[&Mark]) -> Option<Excerpt> {
     Some(Excerpt { path: None, first_line, text, marks })
 }
 
-fn shortened(line: &[u8]) -> Cow<'_, str> {
+fn shortened_line(line: &[u8]) -> Cow<'_, str> {
     match String::from_utf8_lossy(line) {
         line if line.len() <= MAX_LINE_LENGTH => line,
         line => Cow::Owned(line.chars().take(MAX_LINE_LENGTH).collect()),
@@ -200,7 +200,7 @@ fn render_entry<E: Entry>(texts: &SourceTexts, entry: &E, palette: &Palette) -> 
     }
     let location = Location::from_span(texts, entry.span());
     let Palette { strong, faint, .. } = palette;
-    let mut text = format!("{strong}{}{strong:#}", place(&location.path, location.start));
+    let mut text = format!("{strong}{}{strong:#}", position_text(&location.path, location.start));
     if !entry.unit().is_empty() {
         let _ = write!(text, "  {faint}{}{faint:#}", entry.unit());
     }
@@ -218,11 +218,11 @@ fn render_entry<E: Entry>(texts: &SourceTexts, entry: &E, palette: &Palette) -> 
 /// Returns the numbered lines of a statement without their common indentation. The middle of a long statement is
 /// omitted.
 fn source_lines(texts: &SourceTexts, location: &Location) -> Vec<(String, String)> {
-    let Some(source) = texts.of_path(&location.path) else { return Vec::new() };
+    let Some(source) = texts.find_by_path(&location.path) else { return Vec::new() };
     let last = location.end.line.min(source.line_count());
-    let shown_last = last.min(location.start.line + MAX_EXCERPT_LENGTH - 1);
+    let shown_last = last.min(location.start.line + MAX_EXCERPT_LINES - 1);
     let mut lines: Vec<(String, String)> = (location.start.line..=shown_last)
-        .map(|number| (number.to_string(), shortened(source.line(number)).replace('\t', "        ")))
+        .map(|number| (number.to_string(), shortened_line(source.line(number)).replace('\t', "        ")))
         .collect();
     let indentation = lines
         .iter()

@@ -15,24 +15,28 @@ pub(super) fn command(root: &Path, finding: &Finding) -> String {
     let (location, rule) = (&finding.location, finding.rule);
     let file = paths::relative_text(root, &location.path);
     let title = format!("{} {}", rule.code, rule.name);
-    let mut command =
-        format!("::{kind} title={},file={},line={}", property(&title), property(&file), location.start.line);
+    let mut command = format!(
+        "::{kind} title={},file={},line={}",
+        escape_property(&title),
+        escape_property(&file),
+        location.start.line
+    );
     // GitHub accepts columns only for a location within one line.
     if location.start.line == location.end.line {
         let _ = write!(command, ",col={},endColumn={}", location.start.column, location.end.column);
     } else {
         let _ = write!(command, ",endLine={}", location.end.line);
     }
-    command + "::" + &data(&finding.text()) + "\n"
+    command + "::" + &escape_data(&finding.text()) + "\n"
 }
 
 /// Escapes a message. The format has no escapes for other control characters.
-fn data(text: &str) -> String {
+fn escape_data(text: &str) -> String {
     let text = text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A");
     text.replace(char::is_control, "\u{FFFD}")
 }
 
 /// Escapes the value of a property.
-fn property(text: &str) -> String {
-    data(text).replace(':', "%3A").replace(',', "%2C")
+fn escape_property(text: &str) -> String {
+    escape_data(text).replace(':', "%3A").replace(',', "%2C")
 }

@@ -36,7 +36,7 @@ struct LinesRecord {
 /// Returns the issue for a finding, as JSON.
 pub(super) fn issue(root: &Path, finding: &Finding, fingerprint: String) -> String {
     let Finding { rule, location, .. } = finding;
-    json::text(&Issue {
+    json::to_json(&Issue {
         description: format!("{}: {}", rule.code, finding.text()),
         check_name: rule.name,
         fingerprint,

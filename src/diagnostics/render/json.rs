@@ -73,7 +73,7 @@ impl JsonDocument {
     /// # Errors
     ///
     /// If `print` fails, or the temporary file cannot be read.
-    pub fn tail<E: From<io::Error>>(self, mut print: impl FnMut(&str) -> Result<(), E>) -> Result<(), E> {
+    pub fn print_tail<E: From<io::Error>>(self, mut print: impl FnMut(&str) -> Result<(), E>) -> Result<(), E> {
         if let Contents::Entries(name) = self.contents {
             self.files.close(&mut print)?;
             print(&format!(",\n\"{name}s\":"))?;
@@ -90,18 +90,18 @@ impl JsonDocument {
 struct JsonList {
     has_elements: bool,
     /// The buffer that holds this array's records until the end of the run, if other arrays precede it in the document.
-    waiting: Option<Spool>,
+    spool: Option<Spool>,
 }
 
 impl JsonList {
     fn spooled() -> Self {
-        JsonList { waiting: Some(Spool::default()), ..JsonList::default() }
+        JsonList { spool: Some(Spool::default()), ..JsonList::default() }
     }
 
     /// Appends a record to `text` if it can be printed now, or else to the buffer.
     fn add(&mut self, record: &str, text: &mut String) -> io::Result<()> {
         let before = if std::mem::replace(&mut self.has_elements, true) { ",\n" } else { "[\n" };
-        match &mut self.waiting {
+        match &mut self.spool {
             None => {
                 *text += before;
                 *text += record;
@@ -112,7 +112,7 @@ impl JsonList {
     }
 
     fn close<E: From<io::Error>>(self, mut print: impl FnMut(&str) -> Result<(), E>) -> Result<(), E> {
-        if let Some(spool) = self.waiting {
+        if let Some(spool) = self.spool {
             spool.replay(&mut print)?;
         }
         print(if self.has_elements { "\n]" } else { "[]" })
@@ -120,7 +120,7 @@ impl JsonList {
 }
 
 /// Serialises a value as one line of JSON.
-pub(super) fn text<T: Serialize>(value: &T) -> String {
+pub(super) fn to_json<T: Serialize>(value: &T) -> String {
     serde_json::to_string(value).expect("records of strings, numbers and lists can always be written")
 }
 
@@ -140,12 +140,12 @@ impl Records {
     pub fn new<E: Entry>(report: &Report<'_, E>, tags: Tags) -> Self {
         let mut records = Records::default();
         if let (Some(texts), Some((summary, entries))) = (report.texts, &report.listing) {
-            records.file = Some(tags.line("file", &FileRecord::new(report.path, texts, summary)));
-            records.entries = entries.iter().map(|entry| tags.line(E::NAME, &entry.json(texts))).collect();
+            records.file = Some(tags.serialise("file", &FileRecord::new(report.path, texts, summary)));
+            records.entries = entries.iter().map(|entry| tags.serialise(E::NAME, &entry.json(texts))).collect();
         }
-        let line = |finding| tags.line("finding", &FindingRecord::new(finding));
+        let line = |finding| tags.serialise("finding", &FindingRecord::new(finding));
         let findings = report.findings.iter().enumerate();
-        records.findings = findings.map(|(number, finding)| Piece::of_finding(number, line(finding))).collect();
+        records.findings = findings.map(|(number, finding)| Piece::for_finding(number, line(finding))).collect();
         records
     }
 }
@@ -161,7 +161,7 @@ pub enum Tags {
 
 impl Tags {
     /// Serialises a record whose type is called `name`.
-    pub fn line<T: Serialize>(self, name: &'static str, record: &T) -> String {
+    pub fn serialise<T: Serialize>(self, name: &'static str, record: &T) -> String {
         #[derive(Serialize)]
         struct Tagged<'r, T> {
             #[serde(rename = "type")]
@@ -170,8 +170,8 @@ impl Tags {
             record: &'r T,
         }
         match self {
-            Tags::None => text(record),
-            Tags::Type => text(&Tagged { name, record }) + "\n",
+            Tags::None => to_json(record),
+            Tags::Type => to_json(&Tagged { name, record }) + "\n",
         }
     }
 }
@@ -206,11 +206,11 @@ pub struct SpanRecord {
 impl SpanRecord {
     /// Converts a span to its JSON record. `texts` holds the source of the file that the record describes.
     pub fn new(texts: &SourceTexts, span: Span) -> Self {
-        SpanRecord::within(&texts.root().path, &Location::from_span(texts, span))
+        SpanRecord::from_location(&texts.root().path, &Location::from_span(texts, span))
     }
 
     /// Converts a location to its JSON record. The path is included only if it differs from `file`.
-    fn within(file: &Path, location: &Location) -> Self {
+    fn from_location(file: &Path, location: &Location) -> Self {
         let path = (location.path != file).then(|| path_text(&location.path));
         SpanRecord { start: location.start.into(), end: location.end.into(), path }
     }
@@ -233,7 +233,7 @@ pub struct FileRecord {
 
 impl FileRecord {
     fn new(path: &Path, texts: &SourceTexts, summary: &FileSummary<'_>) -> Self {
-        let unparsed_statements = summary.not_understood.iter();
+        let unparsed_statements = summary.unparsed_statements.iter();
         FileRecord {
             path: path_text(path),
             form: match summary.form {
@@ -300,7 +300,7 @@ impl<'f> FindingRecord<'f, &'f RawValue> {
         let Finding { rule, severity, location, message, marks, suggestions, fix, records, .. } = finding;
         let file = &location.path;
         let witness = records.iter().find(|record| record.name == DataRecord::WITNESS);
-        let repeats = finding.repeats.iter().map(|location| RelatedRecord::repeat(location, file));
+        let repeats = finding.repeats.iter().map(|location| RelatedRecord::for_repeat(location, file));
         let mut related_records: Vec<_> = marks.iter().map(|mark| RelatedRecord::new(mark, file)).collect();
         let primary_count = marks.iter().take_while(|mark| mark.is_primary).count();
         related_records.splice(primary_count..primary_count, repeats);
@@ -310,13 +310,13 @@ impl<'f> FindingRecord<'f, &'f RawValue> {
             severity: severity.name(),
             reasons: &finding.reasons,
             path: path_text(file),
-            span: SpanRecord::within(file, location),
+            span: SpanRecord::from_location(file, location),
             message,
             notes: finding.remarks().collect(),
             help: finding.help.as_deref(),
             witness: witness.map(|record| record.json.as_ref()),
             related: related_records,
-            inferred: finding.inferred().collect(),
+            inferred: finding.inferred_specifications().collect(),
             repairs: suggestions.iter().map(|suggestion| RepairRecord::new(suggestion, file)).collect(),
             fix: fix.as_ref().and_then(FixRecord::new),
             others: OtherRecords(records),
@@ -352,11 +352,15 @@ struct RelatedRecord<'f> {
 
 impl<'f> RelatedRecord<'f> {
     fn new(mark: &'f Mark, file: &Path) -> Self {
-        RelatedRecord { span: SpanRecord::within(file, &mark.location), label: &mark.label, to_blame: mark.is_primary }
+        RelatedRecord {
+            span: SpanRecord::from_location(file, &mark.location),
+            label: &mark.label,
+            to_blame: mark.is_primary,
+        }
     }
 
-    fn repeat(location: &Location, file: &Path) -> Self {
-        RelatedRecord { span: SpanRecord::within(file, location), label: "also here", to_blame: true }
+    fn for_repeat(location: &Location, file: &Path) -> Self {
+        RelatedRecord { span: SpanRecord::from_location(file, location), label: "also here", to_blame: true }
     }
 }
 
@@ -371,7 +375,10 @@ struct RepairRecord<'f> {
 
 impl<'f> RepairRecord<'f> {
     fn new(suggestion: &'f Suggestion, file: &Path) -> Self {
-        RepairRecord { span: SpanRecord::within(file, &suggestion.location), replacement: &suggestion.replacement }
+        RepairRecord {
+            span: SpanRecord::from_location(file, &suggestion.location),
+            replacement: &suggestion.replacement,
+        }
     }
 }
 

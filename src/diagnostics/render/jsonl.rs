@@ -14,12 +14,12 @@ struct Version {
 
 /// Returns the first line: the version of the format.
 pub(super) fn head() -> String {
-    Tags::Type.line("version", &Version { version: VERSION })
+    Tags::Type.serialise("version", &Version { version: VERSION })
 }
 
 /// Returns the JSON lines for one source file: its own record, then its entries, then its findings.
 pub(super) fn render<E: Entry>(report: &Report<'_, E>) -> Vec<Piece> {
     let Records { file, entries, findings } = Records::new(report, Tags::Type);
     let listing = file.into_iter().chain(entries).collect();
-    std::iter::once(Piece::of_listing(listing)).chain(findings).collect()
+    std::iter::once(Piece::for_listing(listing)).chain(findings).collect()
 }

@@ -9,8 +9,8 @@ use super::quotation::printable;
 use crate::{Finding, Severity, paths};
 
 /// Returns the name of the JUnit test suite for a source file.
-pub(super) fn name(root: &Path, path: &Path) -> String {
-    xml(&printable(&paths::relative_text(root, path)))
+pub(super) fn suite_name(root: &Path, path: &Path) -> String {
+    replace_forbidden_characters(&printable(&paths::relative_text(root, path)))
 }
 
 /// Returns the JUnit test suite for one source file.
@@ -26,7 +26,7 @@ pub(super) fn suite(name: &str, cases: Vec<TestCase>) -> TestSuite {
     suite
 }
 
-pub(super) fn case(root: &Path, finding: &Finding) -> TestCase {
+pub(super) fn test_case(root: &Path, finding: &Finding) -> TestCase {
     let (location, rule) = (&finding.location, finding.rule);
     let mut status = match finding.severity {
         // A note requires no action, so it is not a failure.
@@ -34,24 +34,24 @@ pub(super) fn case(root: &Path, finding: &Finding) -> TestCase {
         Severity::Warning | Severity::Error => TestCaseStatus::non_success(NonSuccessKind::Failure),
     };
     if finding.severity > Severity::Note {
-        status.set_message(xml(&printable(&finding.message)));
+        status.set_message(replace_forbidden_characters(&printable(&finding.message)));
         status.set_type(finding.severity.name());
-        status.set_description(xml(&concise::line(finding)));
+        status.set_description(replace_forbidden_characters(&concise::render_finding(finding)));
     }
-    let path = name(root, &location.path);
+    let path = suite_name(root, &location.path);
     let mut case =
         TestCase::new(format!("{} {} {}:{}", rule.code, rule.name, location.start.line, location.start.column), status);
     case.set_classname(path.as_str());
     case.extra.insert("file".into(), path.as_str().into());
     case.extra.insert("line".into(), location.start.line.to_string().into());
     if finding.severity == Severity::Note {
-        case.set_system_out(xml(&concise::line(finding)));
+        case.set_system_out(replace_forbidden_characters(&concise::render_finding(finding)));
     }
     case
 }
 
 /// Replaces each character that XML 1.0 forbids (production 2).
-fn xml(text: &str) -> String {
+fn replace_forbidden_characters(text: &str) -> String {
     let is_forbidden = |character: char| {
         (character.is_ascii_control() && !"\t\n\r".contains(character)) || matches!(character, '\u{FFFE}' | '\u{FFFF}')
     };

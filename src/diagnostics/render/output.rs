@@ -1,7 +1,7 @@
 //! Turns the findings of a run into a document in the chosen format.
 //!
-//! [`Output::render`] turns one [`Report`] into a [`Rendered`], on any thread and in any order. The results are then
-//! added to the run's [`Document`] in file order. [`Document::head`], [`Document::add`] and [`Document::tail`] each
+//! [`Output::render`] turns one [`Report`] into a [`RenderedFile`], on any thread and in any order. The results are then
+//! added to the run's [`Document`] in file order. [`Document::head`], [`Document::add`] and [`Document::print_tail`] each
 //! return text that can be printed at once. Together they form a valid document, even if no file is added.
 //!
 //! A finding in an included file is produced once per including file. The document emits only the first of the findings
@@ -54,12 +54,12 @@ pub enum Format {
 
 impl Format {
     /// Returns whether the format holds every finding, whatever its severity.
-    pub fn is_complete(self) -> bool {
+    pub fn includes_all_findings(self) -> bool {
         matches!(self, Format::Json | Format::Jsonl)
     }
 
     /// Returns whether the format is meant for a terminal. Other formats must not be mixed with any other output.
-    pub fn is_for_people(self) -> bool {
+    pub fn is_human_readable(self) -> bool {
         matches!(self, Format::Full | Format::Concise)
     }
 }
@@ -102,12 +102,12 @@ impl Causes {
     }
 
     /// Returns whether the cause of a finding was already reported for another file.
-    fn were_reported(&self, finding: &Finding) -> bool {
+    fn was_reported(&self, finding: &Finding) -> bool {
         cause(finding).is_some_and(|cause| self.with_lock(|reported| reported.contains_key(&cause)))
     }
 
     /// Counts a finding with the given external cause, and returns whether it is the first finding with that cause.
-    fn is_first(&self, cause: Cause, message: String) -> bool {
+    fn record_occurrence(&self, cause: Cause, message: String) -> bool {
         self.with_lock(|reported| {
             let (count, _) = reported.entry(cause).or_insert((0, message));
             *count += 1;
@@ -141,16 +141,16 @@ fn cause(finding: &Finding) -> Option<Cause> {
 
 /// The contribution of one file to a document.
 #[derive(Debug, Default)]
-pub struct Rendered {
+pub struct RenderedFile {
     /// All findings of the file. The rendered content refers to them by index.
-    findings: Vec<Reported>,
+    findings: Vec<ReportedFinding>,
     /// The index, cause and message of each finding whose external cause, such as a missing module, is reported only
     /// once per run.
     causes: Vec<(usize, Cause, String)>,
     content: DocumentContent,
 }
 
-impl Rendered {
+impl RenderedFile {
     /// Returns whether one of the findings is an error, after applying the configuration.
     pub fn has_errors(&self) -> bool {
         self.findings.iter().any(|finding| finding.severity == Severity::Error)
@@ -159,7 +159,7 @@ impl Rendered {
 
 /// The information about a finding that is retained after rendering.
 #[derive(Clone, Copy, Debug)]
-pub struct Reported {
+pub struct ReportedFinding {
     /// The severity, after applying the configuration.
     pub severity: Severity,
     /// The rule that reported the finding.
@@ -170,17 +170,17 @@ pub struct Reported {
     identity: u128,
 }
 
-impl Reported {
+impl ReportedFinding {
     fn new(output: &Output, finding: &Finding) -> Self {
         let (rule, location) = (finding.rule, &finding.location);
-        let path = paths::below(&output.root, &location.path);
-        let key = json::text(&(rule.code, location.start, location.end, finding.identity()));
+        let path = paths::strip_root(&output.root, &location.path);
+        let key = json::to_json(&(rule.code, location.start, location.end, finding.identity()));
         // NUL is an unambiguous separator, because neither JSON nor a path can contain it.
         let parts = [key.as_bytes(), path.as_os_str().as_encoded_bytes()];
-        Reported {
+        ReportedFinding {
             severity: finding.severity,
             rule,
-            harmless: Harmless::of_finding(finding),
+            harmless: Harmless::for_finding(finding),
             identity: fnv1a(&parts.join(&0)),
         }
     }
@@ -204,22 +204,22 @@ impl Default for DocumentContent {
 
 impl Output {
     /// Renders the report of a file, after applying the configured severities to its findings.
-    pub fn render<E: Entry>(&self, mut report: Report<'_, E>) -> Rendered {
+    pub fn render<E: Entry>(&self, mut report: Report<'_, E>) -> RenderedFile {
         self.levels.apply(&mut report.findings);
         self.gaps.apply(&self.levels, &mut report.findings);
         let findings = &report.findings;
         let mut selected: Vec<usize> =
             (0..findings.len()).filter(|&number| findings[number].severity >= self.lowest_severity).collect();
         let is_shown_once = |finding: &Finding| {
-            self.format == Format::Full || finding.severity == Severity::Note && !self.format.is_complete()
+            self.format == Format::Full || finding.severity == Severity::Note && !self.format.includes_all_findings()
         };
         let with_cause = selected.iter().filter(|&&number| is_shown_once(&findings[number])).filter_map(|&number| {
             cause(&findings[number]).map(|cause| (number, cause, findings[number].message.clone()))
         });
         let causes = with_cause.collect();
-        selected.retain(|&number| !(is_shown_once(&findings[number]) && self.causes.were_reported(&findings[number])));
+        selected.retain(|&number| !(is_shown_once(&findings[number]) && self.causes.was_reported(&findings[number])));
         let render_each = |render: &mut dyn FnMut(&Finding) -> String| {
-            let piece = |&number: &usize| Piece::of_finding(number, render(&findings[number]));
+            let piece = |&number: &usize| Piece::for_finding(number, render(&findings[number]));
             DocumentContent::Pieces(selected.iter().map(piece).collect())
         };
         let mut fingerprints = Fingerprints::new(&self.root, report.texts);
@@ -231,20 +231,26 @@ impl Output {
             Format::Json => DocumentContent::Records(Records::new(&report, Tags::None)),
             Format::Jsonl => DocumentContent::Pieces(jsonl::render(&report)),
             Format::Sarif => render_each(&mut |finding| {
-                let fingerprint = fingerprints.of_next(finding);
+                let fingerprint = fingerprints.next_fingerprint(finding);
                 sarif::result(self.registry, &self.root, report.texts, finding, fingerprint)
             }),
             Format::Github => render_each(&mut |finding| github::command(&self.root, finding)),
             Format::Gitlab => {
-                render_each(&mut |finding| gitlab::issue(&self.root, finding, fingerprints.of_next(finding)))
+                render_each(&mut |finding| gitlab::issue(&self.root, finding, fingerprints.next_fingerprint(finding)))
             }
-            Format::Html => DocumentContent::Pieces(html::findings(&self.root, report.texts, findings, &selected)),
+            Format::Html => {
+                DocumentContent::Pieces(html::render_findings(&self.root, report.texts, findings, &selected))
+            }
             Format::Junit => {
-                let cases = selected.iter().map(|&number| (number, junit::case(&self.root, &findings[number])));
-                DocumentContent::Suite(junit::name(&self.root, report.path), cases.collect())
+                let cases = selected.iter().map(|&number| (number, junit::test_case(&self.root, &findings[number])));
+                DocumentContent::Suite(junit::suite_name(&self.root, report.path), cases.collect())
             }
         };
-        Rendered { findings: findings.iter().map(|finding| Reported::new(self, finding)).collect(), causes, content }
+        RenderedFile {
+            findings: findings.iter().map(|finding| ReportedFinding::new(self, finding)).collect(),
+            causes,
+            content,
+        }
     }
 }
 
@@ -262,16 +268,16 @@ pub struct Document {
     /// The rules of the findings emitted so far.
     rules: BTreeSet<&'static Rule>,
     /// The closing sentences of the run.
-    closing: String,
+    closing_text: String,
 }
 
 /// The result of adding a file to a document.
 #[derive(Debug)]
-pub struct Emitted {
+pub struct EmittedFile {
     /// The text that can be printed now.
     pub text: String,
     /// The findings that were not emitted before.
-    pub findings: Vec<Reported>,
+    pub findings: Vec<ReportedFinding>,
 }
 
 impl Document {
@@ -286,14 +292,14 @@ impl Document {
             emitted: HashSet::new(),
             causes: output.causes.clone(),
             rules: BTreeSet::new(),
-            closing: String::new(),
+            closing_text: String::new(),
         }
     }
 
     /// Sets the closing sentences of the run. The HTML format includes them, because its reader does not see the
     /// terminal.
     pub fn set_closing(&mut self, text: &str) {
-        text.clone_into(&mut self.closing);
+        text.clone_into(&mut self.closing_text);
     }
 
     /// Returns the text before the first file.
@@ -327,13 +333,13 @@ impl Document {
     /// # Errors
     ///
     /// If buffered output cannot be written to a temporary file.
-    pub fn add(&mut self, rendered: Rendered) -> io::Result<Emitted> {
-        let Rendered { findings, causes, content } = rendered;
+    pub fn add(&mut self, rendered: RenderedFile) -> io::Result<EmittedFile> {
+        let RenderedFile { findings, causes, content } = rendered;
         let mut is_new: Vec<bool> = findings.iter().map(|finding| self.emitted.insert(finding.identity)).collect();
         self.rules.extend(findings.iter().map(|finding| finding.rule));
         let mut is_shown = is_new.clone();
         for (number, cause, message) in causes {
-            is_shown[number] = is_new[number] && self.causes.is_first(cause, message);
+            is_shown[number] = is_new[number] && self.causes.record_occurrence(cause, message);
             is_new[number] &= is_shown[number] || findings[number].severity > Severity::Note;
         }
         let passes = |piece: &Piece| piece.finding.is_none_or(|number| is_shown[number]);
@@ -354,7 +360,7 @@ impl Document {
             }
         }
         let findings = findings.into_iter().zip(is_new).filter_map(|(finding, is_new)| is_new.then_some(finding));
-        Ok(Emitted { text, findings: findings.collect() })
+        Ok(EmittedFile { text, findings: findings.collect() })
     }
 
     /// Prints the text after the last file.
@@ -362,13 +368,13 @@ impl Document {
     /// # Errors
     ///
     /// If `print` fails, or a temporary file cannot be read.
-    pub fn tail<E: From<io::Error>>(self, mut print: impl FnMut(&str) -> Result<(), E>) -> Result<(), E> {
+    pub fn print_tail<E: From<io::Error>>(self, mut print: impl FnMut(&str) -> Result<(), E>) -> Result<(), E> {
         match self.format {
-            Format::Json => self.records.tail(print),
+            Format::Json => self.records.print_tail(print),
             Format::Sarif => print(sarif::TAIL),
             Format::Gitlab => print(gitlab::TAIL),
             Format::Junit => print(&junit::render(self.suites)),
-            Format::Html => print(&html::tail(&self.rules, &self.closing)),
+            Format::Html => print(&html::tail(&self.rules, &self.closing_text)),
             Format::Full => print(&self.causes.render()),
             Format::Concise | Format::Jsonl | Format::Github => Ok(()),
         }

@@ -20,12 +20,12 @@ pub struct Piece {
 
 impl Piece {
     /// Creates a piece that reports a finding.
-    pub fn of_finding(number: usize, text: String) -> Self {
+    pub fn for_finding(number: usize, text: String) -> Self {
         Piece { finding: Some(number), text }
     }
 
     /// Creates a piece of output that describes the file or its entries, and not a finding.
-    pub fn of_listing(text: String) -> Self {
+    pub fn for_listing(text: String) -> Self {
         Piece { finding: None, text }
     }
 }

@@ -9,7 +9,7 @@ use camfort_source::LineColumn;
 const MAX_QUOTATION_LENGTH: usize = 40;
 
 /// Formats a position as `path:line:column`.
-pub fn place(path: &Path, position: LineColumn) -> String {
+pub fn position_text(path: &Path, position: LineColumn) -> String {
     format!("{}:{}:{}", self::path(path), position.line, position.column)
 }
 

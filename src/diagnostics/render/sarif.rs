@@ -17,7 +17,7 @@ use crate::{Finding, Fix, Level, Location, Registry, Rule, Suggestion, explanati
 /// The URL of the SARIF schema.
 const SCHEMA: &str = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/os/schemas/sarif-schema-2.1.0.json";
 /// The name and version of this tool's fingerprint scheme (SARIF section 3.27.17).
-const FINGERPRINT: &str = "lineText/v1";
+const FINGERPRINT_SCHEME: &str = "lineText/v1";
 
 /// The text after the results.
 pub(super) const TAIL: &str = "\n]}]}\n";
@@ -154,7 +154,7 @@ pub(super) fn head(registry: Registry) -> String {
     format!(
         "{{\"$schema\":\"{SCHEMA}\",\"version\":\"2.1.0\",\"runs\":[{{\"tool\":{},\n\
         \"columnKind\":\"unicodeCodePoints\",\n\"results\":[\n",
-        json::text(&tool)
+        json::to_json(&tool)
     )
 }
 
@@ -163,7 +163,7 @@ fn descriptor(rule: &Rule) -> ReportingDescriptor {
     if let Some(first) = words.get_mut(..1) {
         first.make_ascii_uppercase();
     }
-    let help = explanation::text(rule);
+    let help = explanation::rule_page(rule);
     ReportingDescriptor {
         id: rule.code,
         name: rule.name,
@@ -187,14 +187,14 @@ pub(super) fn result(
         message: Some(message(mark.label.clone())),
         ..location(root, &mark.location)
     });
-    json::text(&SarifResult {
+    json::to_json(&SarifResult {
         rule_id: finding.rule.code,
         rule_index: registry.rules().position(|rule| rule == finding.rule),
         level: level(Some(finding.severity).into()),
         message: message(finding.text()),
         locations: [location(root, &finding.location)],
         related_locations: related_locations.collect(),
-        partial_fingerprints: BTreeMap::from([(FINGERPRINT, fingerprint)]),
+        partial_fingerprints: BTreeMap::from([(FINGERPRINT_SCHEME, fingerprint)]),
         fixes: match &finding.fix {
             Some(fix) => sarif_fix(root, texts, &finding.location.path, fix).into_iter().collect(),
             None => finding.replacement().map(|suggestion| code_fix(root, suggestion)).into_iter().collect(),
@@ -212,7 +212,7 @@ fn message(text: String) -> Message {
 }
 
 fn artifact(root: &Path, path: &Path) -> ArtifactLocation {
-    ArtifactLocation { uri: paths::uri(&paths::below(root, path)) }
+    ArtifactLocation { uri: paths::uri(&paths::strip_root(root, path)) }
 }
 
 fn location(root: &Path, source_location: &Location) -> SarifLocation {
@@ -230,7 +230,7 @@ fn region(start: LineColumn, end: LineColumn) -> TextRegion {
 /// Converts a fix of whole lines to SARIF, using the file's line ends. Returns `None` if the lines are not valid
 /// Unicode.
 fn sarif_fix(root: &Path, texts: Option<&SourceTexts>, path: &Path, fix: &Fix) -> Option<SarifFix> {
-    let text = texts.and_then(|texts| texts.of_path(path));
+    let text = texts.and_then(|texts| texts.find_by_path(path));
     let replacements = fix.changes.iter().map(|change| replacement(text, change)).collect::<Option<_>>()?;
     let changes = ArtifactChange { artifact_location: artifact(root, path), replacements };
     Some(SarifFix { description: message(fix.description.to_owned()), artifact_changes: [changes] })

@@ -5,8 +5,8 @@ use std::fs::File;
 use std::io::{self, BufRead, BufReader, Cursor, Read, Seek, SeekFrom, Write};
 
 /// The maximum number of bytes in memory, and the approximate size of a chunk that is read back.
-const BUFFERED: usize = 4 << 20;
-const CHUNK: usize = 64 << 10;
+const MAX_BUFFERED_BYTES: usize = 4 << 20;
+const CHUNK_BYTES: usize = 64 << 10;
 
 /// Lines that are written once and then read once.
 #[derive(Debug, Default)]
@@ -15,7 +15,7 @@ pub(super) struct Spool {
     buffer: Vec<u8>,
     file: Option<File>,
     /// Whether creating a temporary file has failed, so that everything stays in memory.
-    is_confined: bool,
+    is_memory_only: bool,
 }
 
 impl Spool {
@@ -26,14 +26,14 @@ impl Spool {
     /// If the temporary file cannot be written, for example because the disk is full.
     pub(super) fn push(&mut self, text: &str) -> io::Result<()> {
         self.buffer.extend_from_slice(text.as_bytes());
-        if self.buffer.len() < BUFFERED || self.is_confined {
+        if self.buffer.len() < MAX_BUFFERED_BYTES || self.is_memory_only {
             return Ok(());
         }
         if self.file.is_none() {
             self.file = tempfile::tempfile().ok();
         }
         match &mut self.file {
-            None => self.is_confined = true,
+            None => self.is_memory_only = true,
             Some(file) => {
                 file.write_all(&self.buffer)?;
                 self.buffer.clear();
@@ -59,7 +59,7 @@ impl Spool {
         let mut lines = BufReader::new(spilled_text.chain(Cursor::new(buffer)));
         let mut text = String::new();
         while lines.read_line(&mut text)? > 0 {
-            if text.len() >= CHUNK {
+            if text.len() >= CHUNK_BYTES {
                 print(&text)?;
                 text.clear();
             }
@@ -94,8 +94,8 @@ mod tests {
 
     #[test]
     fn without_a_temporary_file_everything_stays_in_memory() -> io::Result<()> {
-        let mut spool = Spool { is_confined: true, ..Spool::default() };
-        let line = "x".repeat(BUFFERED) + "\n";
+        let mut spool = Spool { is_memory_only: true, ..Spool::default() };
+        let line = "x".repeat(MAX_BUFFERED_BYTES) + "\n";
         spool.push(&line)?;
         spool.push(&line)?;
         assert!(spool.file.is_none());

@@ -6,11 +6,11 @@ use camfort_syntax::intrinsics::ResultShape;
 use camfort_syntax::visit::{Access, Visitor, walk_expression, walk_reference};
 use camfort_syntax::{Expression, ExpressionKind, Identifier, Reference};
 
-use super::model::{ElementRead, inquiry, origin, plus, triplet};
+use super::model::{ElementRead, inquiry_atom, origin_atom, plus_scaled, triplet};
 use super::region::GuardedRegion;
 use super::values::UnitValues;
 use crate::affine::{SymbolicSubscript, TextualSum};
-use crate::collect::span_of;
+use crate::collect::reference_span;
 use crate::snapshot::Provenance;
 
 /// A variable with the subscripts of all its parts: `a%b` and `i, :` for `a(i)%b`.
@@ -19,7 +19,7 @@ pub(super) struct Designator {
     pub subscripts: Vec<SymbolicSubscript>,
     /// The declared bounds of each dimension, where they are constant.
     pub bounds: Vec<SymbolicSubscript>,
-    pub place: Provenance,
+    pub location: Provenance,
 }
 
 impl Designator {
@@ -27,7 +27,7 @@ impl Designator {
     pub(super) fn new(values: &UnitValues<'_>, position: FlowPosition, reference: &Reference) -> Option<Self> {
         let (file, id) = (values.file, values.flow.statements[position]);
         let classes = file.resolved.classify(file.tree, id, reference);
-        let shapes = file.resolved.shapes(file.tree, id, reference);
+        let shapes = file.resolved.part_shapes(file.tree, id, reference);
         let full_section = SymbolicSubscript::Section(None, None, None);
         let (mut names, mut subscripts, mut bounds) = (Vec::new(), Vec::new(), Vec::new());
         for ((part, class), shape) in reference.parts.iter().zip(classes).zip(shapes) {
@@ -35,7 +35,7 @@ impl Designator {
             names.push(file.text(symbol.map_or(part.name.name, |symbol| file.resolved.symbol(symbol).name)));
             match (class, part.lists.first()) {
                 (PartClass::Array { .. } | PartClass::Unknown, Some(list)) => {
-                    subscripts.extend(list.items.iter().map(|item| values.subscript(position, item)));
+                    subscripts.extend(list.items.iter().map(|item| values.evaluate_subscript(position, item)));
                 }
                 (PartClass::Array { rank }, None) => subscripts.extend((0..rank).map(|_| full_section.clone())),
                 (PartClass::Scalar | PartClass::Substring | PartClass::Constant | PartClass::Unknown, _) => {}
@@ -50,11 +50,16 @@ impl Designator {
             }));
             bounds.resize(subscripts.len(), full_section.clone());
         }
-        Some(Designator { name: names.join("%"), subscripts, bounds, place: file.place(span_of(reference)) })
+        Some(Designator {
+            name: names.join("%"),
+            subscripts,
+            bounds,
+            location: file.provenance(reference_span(reference)),
+        })
     }
 
     fn bound(&self, explicit_bound: Option<&TextualSum>, function: &str, dimension: usize) -> TextualSum {
-        explicit_bound.cloned().unwrap_or_else(|| TextualSum::atom(inquiry(function, &self.name, dimension)))
+        explicit_bound.cloned().unwrap_or_else(|| TextualSum::atom(inquiry_atom(function, &self.name, dimension)))
     }
 
     /// Returns the subscripts with LBOUND and UBOUND in place of the omitted bounds.
@@ -86,14 +91,14 @@ impl Designator {
             let factor =
                 if stride == step { Some(1) } else { stride.as_constant().filter(|_| step.as_constant() == Some(1)) };
             let Some(factor) = factor else { continue };
-            let mut index = TextualSum::atom(origin(target_dimension));
+            let mut index = TextualSum::atom(origin_atom(target_dimension));
             // Two whole dimensions are assumed to start at the same index, unless their declarations are known.
             if first.or(start).is_some()
                 || factor != 1
                 || is_known(&self.bounds[dimension]) && is_known(&target.bounds[target_dimension])
             {
-                let distance = plus(&index, -1, &target.bound(start, "lbound", target_dimension));
-                index = plus(&self.bound(first, "lbound", dimension), factor, &distance);
+                let distance = plus_scaled(&index, -1, &target.bound(start, "lbound", target_dimension));
+                index = plus_scaled(&self.bound(first, "lbound", dimension), factor, &distance);
             }
             indices[dimension] = SymbolicSubscript::Index(index);
         }
@@ -108,7 +113,7 @@ pub(super) struct EvaluatedAssignment {
     /// The array references on the right side, without those inside subscripts.
     pub reads: Vec<(ElementRead, Provenance)>,
     /// The scalar assignments whose values the right side uses.
-    pub sources: Vec<FlowPosition>,
+    pub scalar_sources: Vec<FlowPosition>,
 }
 
 impl EvaluatedAssignment {
@@ -119,10 +124,10 @@ impl EvaluatedAssignment {
             return None;
         }
         let (target, region) = (Designator::new(values, position, target)?, GuardedRegion::new(values, position));
-        let assignment = EvaluatedAssignment { target, region, reads: Vec::new(), sources: Vec::new() };
-        let mut collector = ReadCollector { values, position, is_elementwise: true, found: assignment };
+        let assignment = EvaluatedAssignment { target, region, reads: Vec::new(), scalar_sources: Vec::new() };
+        let mut collector = ReadCollector { values, position, is_elementwise: true, assignment };
         collector.expression(value, Access::Read);
-        Some(collector.found)
+        Some(collector.assignment)
     }
 }
 
@@ -131,7 +136,7 @@ struct ReadCollector<'v, 't> {
     position: FlowPosition,
     /// Whether the elements of the current operand correspond to those of the target.
     is_elementwise: bool,
-    found: EvaluatedAssignment,
+    assignment: EvaluatedAssignment,
 }
 
 impl<'t> Visitor<'t> for ReadCollector<'_, 't> {
@@ -139,14 +144,15 @@ impl<'t> Visitor<'t> for ReadCollector<'_, 't> {
 
     fn reference(&mut self, reference: &'t Reference, access: Access) {
         let ReadCollector { values, position, .. } = *self;
-        if let Some(variable_use) = values.use_of(position, reference) {
+        if let Some(variable_use) = values.use_index(position, reference) {
             let assignments =
-                values.definitions(variable_use).filter(|definition| definition.kind == DefinitionKind::Assigned);
-            self.found.sources.extend(assignments.map(|definition| definition.position));
+                values.definitions(variable_use).filter(|definition| definition.kind == DefinitionKind::Assignment);
+            self.assignment.scalar_sources.extend(assignments.map(|definition| definition.position));
         } else if let Some(array) = Designator::new(values, position, reference) {
-            let indices = if self.is_elementwise { array.indices_for(&self.found.target) } else { array.indices() };
+            let indices =
+                if self.is_elementwise { array.indices_for(&self.assignment.target) } else { array.indices() };
             if !indices.is_empty() {
-                self.found.reads.push((ElementRead { name: array.name, indices, region: 0 }, array.place));
+                self.assignment.reads.push((ElementRead { name: array.name, indices, region_hash: 0 }, array.location));
             }
         } else if !values.context(position).is_inquiry(reference) {
             let symbol = reference.parts.first().and_then(|part| values.symbol(position, part.name.name));

@@ -5,14 +5,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use camfort_diagnostics::{Finding, Rule};
 use rustc_hash::FxHashSet;
 
-use super::model::{ElementRead, Footprint, FootprintKind, at_origins, ends, inquiry};
+use super::model::{ElementRead, Footprint, FootprintKind, inquiry_atom, range_ends, swept_over_origins};
 use super::pairing::{TargetFootprints, adjacent_union};
 use crate::affine::{SymbolicSubscript, TextualSum, names_in, replace_names};
 use crate::rules::{RANGE_CHANGED, READS_CHANGED};
-use crate::snapshot::{Provenance, list};
+use crate::snapshot::{Provenance, subscripts_text};
 
 /// The number of items that a message lists before it only counts them.
-const LISTED: usize = 4;
+const MAX_LISTED: usize = 4;
 
 /// One difference between the versions of a statement.
 #[derive(Clone, Debug)]
@@ -32,11 +32,11 @@ impl FootprintChange {
         difference: Vec<String>,
     ) -> Self {
         let mut finding = Finding::new(rule, provenance.location(), message);
-        finding.remark(remark);
+        finding.add_remark(remark);
         FootprintChange { finding, difference }
     }
 
-    fn citing<'p>(mut self, provenances: impl Iterator<Item = &'p Provenance>, label: &str) -> Self {
+    fn with_citations<'p>(mut self, provenances: impl Iterator<Item = &'p Provenance>, label: &str) -> Self {
         let mut locations: BTreeSet<_> = provenances.map(Provenance::location).collect();
         locations.remove(&self.finding.location);
         locations.into_iter().for_each(|location| self.finding.cite(location, label));
@@ -45,20 +45,21 @@ impl FootprintChange {
 }
 
 /// Returns the distinct items in quotes.
-fn listed(items: impl Iterator<Item = String>) -> String {
+fn quoted_list(items: impl Iterator<Item = String>) -> String {
     let items: BTreeSet<String> = items.collect();
-    let text = items.iter().take(LISTED).map(|item| format!("'{item}'")).collect::<Vec<_>>().join(", ");
-    if items.len() > LISTED { format!("{text} and {} more", items.len() - LISTED) } else { text }
+    let text = items.iter().take(MAX_LISTED).map(|item| format!("'{item}'")).collect::<Vec<_>>().join(", ");
+    if items.len() > MAX_LISTED { format!("{text} and {} more", items.len() - MAX_LISTED) } else { text }
 }
 
 /// Returns indices of an array in the terms of a statement, without the bounds that are the array's own.
-fn shown(statement: &Footprint, array: &str, indices: &[SymbolicSubscript]) -> Vec<SymbolicSubscript> {
-    let mut indices: Vec<_> = indices.iter().map(|index| at_origins(index, &statement.written)).collect();
+fn displayed_indices(statement: &Footprint, array: &str, indices: &[SymbolicSubscript]) -> Vec<SymbolicSubscript> {
+    let mut indices: Vec<_> =
+        indices.iter().map(|index| swept_over_origins(index, &statement.target_subscripts)).collect();
     for (dimension, index) in indices.iter_mut().enumerate() {
         let is_array_bound = |bound: &TextualSum, function| {
             [array, &statement.target]
                 .iter()
-                .any(|array| *bound == TextualSum::atom(inquiry(function, array, dimension)))
+                .any(|array| *bound == TextualSum::atom(inquiry_atom(function, array, dimension)))
         };
         if let SymbolicSubscript::Section(lower, upper, _) = index {
             lower.take_if(|lower| is_array_bound(lower, "lbound"));
@@ -85,30 +86,30 @@ fn merging_key(old_texts: Vec<String>, new_texts: Vec<String>) -> Vec<String> {
 }
 
 /// Compares two paired footprints, together with the `unpaired` ones that are parts or copies of them.
-pub(super) fn of_pair(old: &Footprint, new: &Footprint, unpaired: &TargetFootprints) -> Vec<FootprintChange> {
+pub(super) fn compare_pair(old: &Footprint, new: &Footprint, unpaired: &TargetFootprints) -> Vec<FootprintChange> {
     let ((old_footprint, merged), (new_footprint, peeled)) =
-        (with_parts(old, new, &unpaired.old), with_parts(new, old, &unpaired.new));
+        (with_peeled_iterations(old, new, &unpaired.old), with_peeled_iterations(new, old, &unpaired.new));
     let parts = merged.into_iter().map(|part| (part, new)).chain(peeled.into_iter().map(|part| (old, part)));
-    let mut changes = vec![of_range(&old_footprint, &new_footprint), of_reads(old, new, unpaired)];
-    changes.extend(parts.map(|(old, new)| of_reads(old, new, &TargetFootprints::default())));
+    let mut changes = vec![compare_ranges(&old_footprint, &new_footprint), compare_reads(old, new, unpaired)];
+    changes.extend(parts.map(|(old, new)| compare_reads(old, new, &TargetFootprints::default())));
     // A statement that moved into a branch may have been copied into the other branches too.
     let is_copy = |copy: &&Footprint| {
-        let is_moved = old.region != new.region && copy.region != new.region;
+        let is_moved = old.region_hash != new.region_hash && copy.region_hash != new.region_hash;
         is_moved && copy.range.len() == old.range.len() && !old.reads.is_empty() && copy.reads == old.reads
     };
-    changes.extend(unpaired.new.iter().filter(is_copy).map(|copy| of_range(old, copy)));
+    changes.extend(unpaired.new.iter().filter(is_copy).map(|copy| compare_ranges(old, copy)));
     changes.into_iter().flatten().collect()
 }
 
 /// Extends the range of `main` towards that of `counterpart` by the iterations that were peeled off, and also returns these.
-fn with_parts<'f>(
+fn with_peeled_iterations<'f>(
     main: &Footprint,
     counterpart: &Footprint,
     unpaired: &'f [Footprint],
 ) -> (Footprint, Vec<&'f Footprint>) {
     let (mut extended, mut parts) = (main.clone(), Vec::new());
     let has_same_arrays =
-        |part: &&Footprint| [main, counterpart].iter().any(|footprint| footprint.arrays() == part.arrays());
+        |part: &&Footprint| [main, counterpart].iter().any(|footprint| footprint.read_arrays() == part.read_arrays());
     while let Some((part, (dimension, union))) = unpaired.iter().filter(has_same_arrays).find_map(|part| {
         Some((
             part,
@@ -124,31 +125,34 @@ fn with_parts<'f>(
 }
 
 /// Compares the ranges that two assignments write, or two sets of bounds.
-fn of_range(old: &Footprint, new: &Footprint) -> Option<FootprintChange> {
+fn compare_ranges(old: &Footprint, new: &Footprint) -> Option<FootprintChange> {
     // An assumed shape or size agrees with any upper bound.
-    let is_same_range = |old_range: &SymbolicSubscript, new_range: &SymbolicSubscript| match old_range
-        .upper()
-        .and(new_range.upper())
-    {
-        Some(_) => old_range == new_range || ends(old_range).is_some_and(|old_ends| Some(old_ends) == ends(new_range)),
-        None => old_range.lower() == new_range.lower(),
-    };
+    let is_same_range =
+        |old_range: &SymbolicSubscript, new_range: &SymbolicSubscript| match old_range.upper().and(new_range.upper()) {
+            Some(_) => {
+                old_range == new_range
+                    || range_ends(old_range).is_some_and(|old_ends| Some(old_ends) == range_ends(new_range))
+            }
+            None => old_range.lower() == new_range.lower(),
+        };
     let changed_dimensions: Vec<usize> = (0..new.range.len())
         .filter(|&dimension| !is_same_range(&old.range[dimension], &new.range[dimension]))
         .collect();
     if changed_dimensions.is_empty() {
         return None;
     }
-    let [old_range, new_range] = [old, new].map(|footprint| shown(footprint, &footprint.target, &footprint.range));
+    let [old_range, new_range] =
+        [old, new].map(|footprint| displayed_indices(footprint, &footprint.target, &footprint.range));
     let verb = if new.kind == FootprintKind::Bounds { "has other bounds" } else { "is written for another range" };
-    let conditions = if old.region == new.region { "" } else { ", under other conditions" };
-    let remark = format!("was {}, now {}{conditions}", list(Some(&old_range)), list(Some(&new_range)));
+    let conditions = if old.region_hash == new.region_hash { "" } else { ", under other conditions" };
+    let remark =
+        format!("was {}, now {}{conditions}", subscripts_text(Some(&old_range)), subscripts_text(Some(&new_range)));
     let [old_texts, new_texts] = [old_range, new_range]
         .map(|range| changed_dimensions.iter().map(|&dimension| range[dimension].to_string()).collect::<Vec<_>>());
     let difference = [merging_key(old_texts, new_texts), vec![verb.to_owned()]].concat();
     let change =
-        FootprintChange::new(&RANGE_CHANGED, &new.place, format!("'{}' {verb}", new.target), remark, difference);
-    Some(change.citing(
+        FootprintChange::new(&RANGE_CHANGED, &new.location, format!("'{}' {verb}", new.target), remark, difference);
+    Some(change.with_citations(
         changed_dimensions.iter().filter_map(|&dimension| new.loops[dimension].as_ref()),
         "the range comes from this loop",
     ))
@@ -161,13 +165,18 @@ fn unmatched_reads(
     counterpart: &Footprint,
     unpaired: &[Footprint],
 ) -> BTreeMap<ElementRead, Provenance> {
-    let regions = |footprint: &Footprint| footprint.reads.keys().map(|read| read.region).collect::<FxHashSet<_>>();
+    let regions = |footprint: &Footprint| footprint.reads.keys().map(|read| read.region_hash).collect::<FxHashSet<_>>();
     let has_same_regions = regions(footprint) == regions(counterpart);
-    let key = |read: ElementRead| if has_same_regions { read } else { ElementRead { region: 0, ..read } };
-    let parts = unpaired.iter().filter(|part| part.region == counterpart.region && part.range == counterpart.range);
+    let key = |read: ElementRead| if has_same_regions { read } else { ElementRead { region_hash: 0, ..read } };
+    let parts =
+        unpaired.iter().filter(|part| part.region_hash == counterpart.region_hash && part.range == counterpart.range);
     let matched: FxHashSet<_> =
-        parts.chain([counterpart]).flat_map(|part| part.reads_beside(footprint).into_keys()).map(key).collect();
-    footprint.reads_beside(counterpart).into_iter().filter(|(read, _)| !matched.contains(&key(read.clone()))).collect()
+        parts.chain([counterpart]).flat_map(|part| part.reads_for_comparison(footprint).into_keys()).map(key).collect();
+    footprint
+        .reads_for_comparison(counterpart)
+        .into_iter()
+        .filter(|(read, _)| !matched.contains(&key(read.clone())))
+        .collect()
 }
 
 /// Returns whether the reads are equal, or only follow a fixed index of the target: `a(2) = b(2)` became `a(3) = b(3)`.
@@ -184,10 +193,10 @@ fn has_same_offsets(old: &Footprint, new: &Footprint) -> bool {
 }
 
 /// Compares the reads of two assignments. An array that was only added, or only removed, is not reported.
-fn of_reads(old: &Footprint, new: &Footprint, unpaired: &TargetFootprints) -> Option<FootprintChange> {
+fn compare_reads(old: &Footprint, new: &Footprint, unpaired: &TargetFootprints) -> Option<FootprintChange> {
     let (mut lost_reads, mut gained) =
         (unmatched_reads(old, new, &unpaired.new), unmatched_reads(new, old, &unpaired.old));
-    let shared = &old.arrays() & &new.arrays();
+    let shared = &old.read_arrays() & &new.read_arrays();
     let is_shared = |read: &ElementRead| shared.contains(read.name.as_str());
     if lost_reads.is_empty() || gained.is_empty() {
         lost_reads.retain(|read, _| is_shared(read));
@@ -199,7 +208,7 @@ fn of_reads(old: &Footprint, new: &Footprint, unpaired: &TargetFootprints) -> Op
     let [old_arrays, new_arrays] =
         [&lost_reads, &gained].map(|reads| reads.keys().map(|read| read.name.as_str()).collect::<FxHashSet<_>>());
     let (dropped, added) = (&old_arrays - &new_arrays, &new_arrays - &old_arrays);
-    let names = |names: &FxHashSet<&str>| listed(names.iter().map(ToString::to_string));
+    let names = |names: &FxHashSet<&str>| quoted_list(names.iter().map(ToString::to_string));
     let has_same_indices = lost_reads.keys().map(|read| &read.indices).eq(gained.keys().map(|read| &read.indices));
     let is_replaced = has_same_indices || !dropped.is_subset(&shared) || !added.is_subset(&shared);
     let message = if is_replaced && !dropped.is_empty() && !added.is_empty() {
@@ -209,21 +218,25 @@ fn of_reads(old: &Footprint, new: &Footprint, unpaired: &TargetFootprints) -> Op
             if has_same_indices && old_arrays == new_arrays { "in other branches" } else { "at other offsets" };
         format!("'{}' reads {} {manner}", new.target, names(&(&(&old_arrays | &new_arrays) & &shared)))
     };
-    let text = |read: &ElementRead| format!("{}{}", read.name, list(Some(&shown(new, &read.name, &read.indices))));
+    let text = |read: &ElementRead| {
+        format!("{}{}", read.name, subscripts_text(Some(&displayed_indices(new, &read.name, &read.indices))))
+    };
     let sides = [("no longer", &lost_reads), (if lost_reads.is_empty() { "now also" } else { "now" }, &gained)];
     let sides = sides.iter().filter(|(_, reads)| !reads.is_empty());
-    let remark: Vec<_> = sides.map(|(words, reads)| format!("{words} {}", listed(reads.keys().map(text)))).collect();
+    let remark: Vec<_> =
+        sides.map(|(words, reads)| format!("{words} {}", quoted_list(reads.keys().map(text)))).collect();
     let difference = merging_key(lost_reads.keys().map(text).collect(), gained.keys().map(text).collect());
     // An array that only lost offsets has no new read to point at.
     let remaining =
         new.reads.iter().find(|(read, _)| dropped.contains(read.name.as_str())).map(|(_, provenance)| provenance);
-    let provenance = gained.values().min_by_key(|provenance| provenance.location()).or(remaining).unwrap_or(&new.place);
+    let provenance =
+        gained.values().min_by_key(|provenance| provenance.location()).or(remaining).unwrap_or(&new.location);
     let change = FootprintChange::new(&READS_CHANGED, provenance, message, remark.join("; "), difference);
-    Some(change.citing(remaining.into_iter(), "this array is read at fewer offsets"))
+    Some(change.with_citations(remaining.into_iter(), "this array is read at fewer offsets"))
 }
 
 /// Compares the arguments of two calls for the dummy arguments that are `bounds` in the callee.
-pub(super) fn of_call(old: &Footprint, new: &Footprint, bounds: &[String]) -> Option<FootprintChange> {
+pub(super) fn compare_calls(old: &Footprint, new: &Footprint, bounds: &[String]) -> Option<FootprintChange> {
     let (mut provenances, mut difference) = (Vec::new(), Vec::new());
     for (new_argument, provenance) in new.reads.iter().filter(|(argument, _)| bounds.contains(&argument.name)) {
         if let Some(old_argument) = old
@@ -246,15 +259,16 @@ pub(super) fn of_call(old: &Footprint, new: &Footprint, bounds: &[String]) -> Op
 
 /// Reports a new temporary array that is read beyond every range for which it is written. It has no earlier range, but
 /// the scalars that it replaces were computed wherever they were needed.
-pub(super) fn of_temporary(array: &str, footprints: &[Footprint]) -> Option<FootprintChange> {
+pub(super) fn check_temporary(array: &str, footprints: &[Footprint]) -> Option<FootprintChange> {
     let assignments = || footprints.iter().filter(|footprint| footprint.kind == FootprintKind::Assignment);
     let writers: Vec<&Footprint> = assignments().filter(|assignment| assignment.target == array).collect();
     let first = writers.first()?;
-    for reader in assignments().filter(|assignment| assignment.region == first.region) {
-        for (read, provenance) in reader.reads.iter().filter(|(read, _)| read.name == array && read.region == 0) {
-            let read_range = read.map(|index| at_origins(index, &reader.range)).indices;
+    for reader in assignments().filter(|assignment| assignment.region_hash == first.region_hash) {
+        for (read, provenance) in reader.reads.iter().filter(|(read, _)| read.name == array && read.region_hash == 0) {
+            let read_range = read.map(|index| swept_over_origins(index, &reader.range)).indices;
             let excess = |writer: &Footprint, dimension: usize, is_below: bool| {
-                let (written_ends, read_ends) = (ends(writer.range.get(dimension)?)?, ends(&read_range[dimension])?);
+                let (written_ends, read_ends) =
+                    (range_ends(writer.range.get(dimension)?)?, range_ends(&read_range[dimension])?);
                 if is_below {
                     written_ends.0.distance_from(read_ends.0)
                 } else {
@@ -270,13 +284,18 @@ pub(super) fn of_temporary(array: &str, footprints: &[Footprint]) -> Option<Foot
             };
             let message =
                 format!("The new array '{array}' is written for a smaller range than '{}' reads", reader.target);
-            let [written_range, read_range] = [shown(first, array, &first.range), shown(reader, array, &read_range)];
-            let remark = format!("written for {}, read for {}", list(Some(&written_range)), list(Some(&read_range)));
-            let change = FootprintChange::new(&RANGE_CHANGED, &first.place, message, remark, vec![array.to_owned()]);
+            let [written_range, read_range] =
+                [displayed_indices(first, array, &first.range), displayed_indices(reader, array, &read_range)];
+            let remark = format!(
+                "written for {}, read for {}",
+                subscripts_text(Some(&written_range)),
+                subscripts_text(Some(&read_range))
+            );
+            let change = FootprintChange::new(&RANGE_CHANGED, &first.location, message, remark, vec![array.to_owned()]);
             return Some(
                 change
-                    .citing(first.loops[dimension].iter(), "the range comes from this loop")
-                    .citing([provenance].into_iter(), "read here"),
+                    .with_citations(first.loops[dimension].iter(), "the range comes from this loop")
+                    .with_citations([provenance].into_iter(), "read here"),
             );
         }
     }

@@ -5,7 +5,7 @@
 //!   depends on neither the names nor the order of the loops, and a section equals the corresponding loop;
 //! - *region*: the IF and CASE branches around a statement.
 //!
-//! Entry points: [`record()`] for each version of a changed file, and then [`compare`].
+//! Entry points: [`record_footprints()`] for each version of a changed file, and then [`compare`].
 //!
 //! Reads are followed through scalars but not through temporary arrays, because the union of several stencils hides a
 //! slip in one of them. Indices are sums over text, since two versions share no symbols and a module may be missing.
@@ -22,6 +22,6 @@ mod versions;
 
 pub use difference::FootprintChange;
 pub use model::UnitFootprints;
-pub(super) use record::{bound_dummies, record};
+pub(super) use record::{bound_dummies, record_footprints};
 pub use versions::FootprintComparison;
 pub(super) use versions::compare;

@@ -5,14 +5,14 @@ use std::collections::BTreeMap;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::affine::{SumText, SymbolicSubscript, TextualSum, replace_names};
-use crate::snapshot::{Provenance, list};
+use crate::snapshot::{Provenance, subscripts_text};
 
 /// The footprints of a program unit, with the facts that are needed to compare them.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct UnitFootprints {
     /// A hash of the unit's statements in each configuration of the preprocessor.
-    pub(super) texts: FxHashSet<u128>,
-    pub(super) all: Vec<Footprint>,
+    pub(super) text_hashes: FxHashSet<u128>,
+    pub(super) footprints: Vec<Footprint>,
     /// The values of the named constants in the footprints.
     pub(super) constants: FxHashMap<String, i64>,
     /// The bounds of the arrays that the unit mentions, as far as they are known.
@@ -40,13 +40,13 @@ pub(super) struct Footprint {
     /// The values of each origin over all iterations.
     pub range: Vec<SymbolicSubscript>,
     /// The subscripts of the target in terms of the loop variables. Messages show them in place of the origins.
-    pub written: Vec<SymbolicSubscript>,
+    pub target_subscripts: Vec<SymbolicSubscript>,
     /// The loop of each dimension, if it has one.
     pub loops: Vec<Option<Provenance>>,
     pub reads: BTreeMap<ElementRead, Provenance>,
     /// A hash of the conditions that the range does not express, or 0 if there are none.
-    pub region: u64,
-    pub place: Provenance,
+    pub region_hash: u64,
+    pub location: Provenance,
 }
 
 /// An element or section that flows into an assignment.
@@ -55,16 +55,20 @@ pub(super) struct ElementRead {
     pub name: String,
     pub indices: Vec<SymbolicSubscript>,
     /// The region of the scalar assignment that reads the element, or 0 if it is the footprint's own.
-    pub region: u64,
+    pub region_hash: u64,
 }
 
 impl ElementRead {
     pub(super) fn map(&self, change: impl Fn(&SymbolicSubscript) -> SymbolicSubscript) -> Self {
-        ElementRead { name: self.name.clone(), indices: self.indices.iter().map(change).collect(), region: self.region }
+        ElementRead {
+            name: self.name.clone(),
+            indices: self.indices.iter().map(change).collect(),
+            region_hash: self.region_hash,
+        }
     }
 
     pub(super) fn text(&self) -> String {
-        format!("{}{}", self.name, list(Some(&self.indices)))
+        format!("{}{}", self.name, subscripts_text(Some(&self.indices)))
     }
 }
 
@@ -72,42 +76,42 @@ impl Footprint {
     /// Replaces atoms in all indices.
     pub(super) fn substitute(&mut self, value: &dyn Fn(&str) -> Option<TextualSum>) {
         let change = |index: &SymbolicSubscript| substituted_subscript(index, value);
-        self.range.iter_mut().chain(&mut self.written).for_each(|index| *index = change(index));
+        self.range.iter_mut().chain(&mut self.target_subscripts).for_each(|index| *index = change(index));
         self.reads = self.reads.iter().map(|(read, provenance)| (read.map(change), provenance.clone())).collect();
     }
 
     /// Returns the reads for a comparison with `other`. An origin that has a single value in either footprint is
     /// replaced by that value, so that a peeled iteration has the same reads as its loop.
-    pub(super) fn reads_beside(&self, other: &Footprint) -> BTreeMap<ElementRead, Provenance> {
+    pub(super) fn reads_for_comparison(&self, other: &Footprint) -> BTreeMap<ElementRead, Provenance> {
         let value = |(dimension, (own_range, other_range)): (usize, (&SymbolicSubscript, &SymbolicSubscript))| {
-            let single = [own_range, other_range].into_iter().find(|range| is_single(range));
-            single.cloned().unwrap_or_else(|| SymbolicSubscript::Index(TextualSum::atom(origin(dimension))))
+            let single = [own_range, other_range].into_iter().find(|range| is_single_index(range));
+            single.cloned().unwrap_or_else(|| SymbolicSubscript::Index(TextualSum::atom(origin_atom(dimension))))
         };
         let values: Vec<_> = self.range.iter().zip(&other.range).enumerate().map(value).collect();
         self.reads
             .iter()
-            .map(|(read, provenance)| (read.map(|index| at_origins(index, &values)), provenance.clone()))
+            .map(|(read, provenance)| (read.map(|index| swept_over_origins(index, &values)), provenance.clone()))
             .collect()
     }
 
     /// Returns the names of the arrays that are read.
-    pub(super) fn arrays(&self) -> FxHashSet<&str> {
+    pub(super) fn read_arrays(&self) -> FxHashSet<&str> {
         self.reads.keys().map(|read| read.name.as_str()).collect()
     }
 }
 
 /// Returns the atom for the origin of a dimension, counted from 0.
-pub(super) fn origin(dimension: usize) -> String {
+pub(super) fn origin_atom(dimension: usize) -> String {
     format!("$o{dimension}")
 }
 
 /// Returns the atom for LBOUND, UBOUND or SIZE of a dimension, counted from 0.
-pub(super) fn inquiry(function: &str, array: &str, dimension: usize) -> String {
+pub(super) fn inquiry_atom(function: &str, array: &str, dimension: usize) -> String {
     format!("{function}({array},{})", dimension + 1)
 }
 
 /// Returns `sum + factor * addend`, which is one atom if a number overflows.
-pub(super) fn plus(sum: &TextualSum, factor: i64, addend: &TextualSum) -> TextualSum {
+pub(super) fn plus_scaled(sum: &TextualSum, factor: i64, addend: &TextualSum) -> TextualSum {
     let opaque = || TextualSum::atom(format!("({}{factor:+}*{})", SumText(sum), operand_text(addend)));
     sum.clone().checked_add_multiple(addend, factor).unwrap_or_else(opaque)
 }
@@ -128,7 +132,7 @@ pub(super) fn triplet(first: TextualSum, last: TextualSum, step: Option<TextualS
 }
 
 /// Returns the least and the greatest index of a range without gaps.
-pub(super) fn ends(range: &SymbolicSubscript) -> Option<(&TextualSum, &TextualSum)> {
+pub(super) fn range_ends(range: &SymbolicSubscript) -> Option<(&TextualSum, &TextualSum)> {
     match range {
         SymbolicSubscript::Index(index) => Some((index, index)),
         SymbolicSubscript::Section(Some(lower), Some(upper), None) => Some((lower, upper)),
@@ -137,13 +141,13 @@ pub(super) fn ends(range: &SymbolicSubscript) -> Option<(&TextualSum, &TextualSu
 }
 
 /// Returns whether a range has one index. An element of an index list, `cells([1:n])`, stands for many.
-fn is_single(range: &SymbolicSubscript) -> bool {
+fn is_single_index(range: &SymbolicSubscript) -> bool {
     matches!(range, SymbolicSubscript::Index(index) if !index.atoms().any(|atom| atom.contains('[')))
 }
 
 /// Returns the union of two ranges, if one continues the other.
-pub(super) fn continued(left: &SymbolicSubscript, right: &SymbolicSubscript) -> Option<SymbolicSubscript> {
-    let (left_ends, right_ends) = (ends(left)?, ends(right)?);
+pub(super) fn contiguous_union(left: &SymbolicSubscript, right: &SymbolicSubscript) -> Option<SymbolicSubscript> {
+    let (left_ends, right_ends) = (range_ends(left)?, range_ends(right)?);
     let (low, high) = [(left_ends, right_ends), (right_ends, left_ends)]
         .into_iter()
         .find(|(low, high)| high.0.distance_from(low.1) == Some(1))?;
@@ -155,7 +159,7 @@ fn substituted(sum: &TextualSum, value: &dyn Fn(&str) -> Option<TextualSum>) -> 
     sum.terms().fold(TextualSum::constant(sum.constant_term()), |result, (atom, coefficient)| {
         let substitute_inside =
             || TextualSum::atom(replace_names(atom, &|name| value(name).as_ref().map(operand_text)));
-        plus(&result, coefficient, &value(atom).unwrap_or_else(substitute_inside))
+        plus_scaled(&result, coefficient, &value(atom).unwrap_or_else(substitute_inside))
     })
 }
 
@@ -172,16 +176,18 @@ pub(super) fn substituted_subscript(
 }
 
 /// Returns the indices that a subscript takes while an atom runs through `values`: `2:n+1` for `i+1` and `1:n`.
-pub(super) fn swept(subscript: &SymbolicSubscript, atom: &str, values: &SymbolicSubscript) -> SymbolicSubscript {
+pub(super) fn swept_range(subscript: &SymbolicSubscript, atom: &str, values: &SymbolicSubscript) -> SymbolicSubscript {
     let SymbolicSubscript::Section(Some(first), Some(last), step) = values else {
         return substituted_subscript(subscript, &|name| values.upper().filter(|_| name == atom).cloned());
     };
     let factor = |sum: &TextualSum| sum.terms().find(|(name, _)| *name == atom).map_or(0, |(_, factor)| factor);
-    let evaluate_at =
-        |sum: &TextualSum, value| plus(sum, factor(sum), &plus(value, -1, &TextualSum::atom(atom.to_owned())));
+    let evaluate_at = |sum: &TextualSum, value| {
+        plus_scaled(sum, factor(sum), &plus_scaled(value, -1, &TextualSum::atom(atom.to_owned())))
+    };
     let linear = match subscript {
         SymbolicSubscript::Index(index) if factor(index) != 0 => {
-            let step = plus(&TextualSum::default(), factor(index), step.as_ref().unwrap_or(&TextualSum::constant(1)));
+            let step =
+                plus_scaled(&TextualSum::default(), factor(index), step.as_ref().unwrap_or(&TextualSum::constant(1)));
             triplet(evaluate_at(index, first), evaluate_at(index, last), Some(step))
         }
         SymbolicSubscript::Section(Some(lower), Some(upper), stride) => SymbolicSubscript::Section(
@@ -195,7 +201,8 @@ pub(super) fn swept(subscript: &SymbolicSubscript, atom: &str, values: &Symbolic
 }
 
 /// Returns the indices that a subscript takes while each origin runs through its values.
-pub(super) fn at_origins(subscript: &SymbolicSubscript, values: &[SymbolicSubscript]) -> SymbolicSubscript {
+pub(super) fn swept_over_origins(subscript: &SymbolicSubscript, values: &[SymbolicSubscript]) -> SymbolicSubscript {
     let dimensions = values.iter().enumerate();
-    dimensions.fold(subscript.clone(), |result, (dimension, values)| swept(&result, &origin(dimension), values))
+    dimensions
+        .fold(subscript.clone(), |result, (dimension, values)| swept_range(&result, &origin_atom(dimension), values))
 }

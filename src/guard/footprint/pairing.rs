@@ -7,7 +7,7 @@ use std::hash::Hash;
 use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::model::{Footprint, FootprintKind, continued};
+use super::model::{Footprint, FootprintKind, contiguous_union};
 use crate::affine::SymbolicSubscript;
 
 /// The maximum number of changed footprints of one target that are all compared with each other.
@@ -58,8 +58,9 @@ impl TargetFootprints {
     /// move between two regions that both versions have. Returns the pairs whose conditions differ.
     fn take_unchanged(&mut self) -> Vec<(Footprint, Footprint)> {
         self.take_equal(&Some);
-        let regions =
-            |footprints: &[Footprint]| footprints.iter().map(|footprint| footprint.region).collect::<FxHashSet<_>>();
+        let regions = |footprints: &[Footprint]| {
+            footprints.iter().map(|footprint| footprint.region_hash).collect::<FxHashSet<_>>()
+        };
         let shared = &regions(&self.old) & &regions(&self.new);
         self.take_equal(&|region| (shared.len() > 1 && shared.contains(&region)).then_some(region))
     }
@@ -67,9 +68,9 @@ impl TargetFootprints {
     fn take_equal(&mut self, region: &dyn Fn(u64) -> Option<u64>) -> Vec<(Footprint, Footprint)> {
         let key = |footprint: &Footprint| {
             (
-                region(footprint.region),
+                region(footprint.region_hash),
                 footprint.range.clone(),
-                Vec::from_iter(footprint.reads_beside(footprint).into_keys()),
+                Vec::from_iter(footprint.reads_for_comparison(footprint).into_keys()),
             )
         };
         let mut unmatched: FxHashMap<_, VecDeque<_>> = FxHashMap::default();
@@ -93,12 +94,12 @@ impl TargetFootprints {
 /// Returns a score that grows with the likeness of two footprints, or `None` if they are unrelated.
 fn similarity(old: &Footprint, new: &Footprint) -> Option<usize> {
     let elements = |footprint: &Footprint, counterpart| {
-        footprint.reads_beside(counterpart).into_keys().map(|read| (read.name, read.indices)).collect()
+        footprint.reads_for_comparison(counterpart).into_keys().map(|read| (read.name, read.indices)).collect()
     };
     let reads = percent_shared(&elements(old, new), &elements(new, old));
-    let arrays = percent_shared(&old.arrays(), &new.arrays());
+    let arrays = percent_shared(&old.read_arrays(), &new.read_arrays());
     let range = percent_shared(&old.range.iter().enumerate().collect(), &new.range.iter().enumerate().collect());
-    let region = if old.region == new.region { 100 } else { 0 };
+    let region = if old.region_hash == new.region_hash { 100 } else { 0 };
     let is_related = match new.kind {
         FootprintKind::Call => reads >= 50 || region > 0 && (reads > 0 || new.reads.len() == 1),
         FootprintKind::Assignment | FootprintKind::Bounds => arrays >= 50 || region > 0 && (arrays > 0 || range == 100),
@@ -130,18 +131,18 @@ fn joined(first: &Footprint, second: &Footprint) -> Option<Footprint> {
         .find(|part| matches!(part.range[dimension], SymbolicSubscript::Section(..)))?
         .clone();
     joined_footprint.range[dimension] = union;
-    (first.reads_beside(second) == second.reads_beside(first)).then_some(joined_footprint)
+    (first.reads_for_comparison(second) == second.reads_for_comparison(first)).then_some(joined_footprint)
 }
 
 /// Returns the only dimension in which two assignments of one region differ, and the union of their ranges there, if
 /// one range continues the other.
 pub(super) fn adjacent_union(first: &Footprint, second: &Footprint) -> Option<(usize, SymbolicSubscript)> {
     let is_comparable = first.kind == FootprintKind::Assignment
-        && first.region == second.region
+        && first.region_hash == second.region_hash
         && first.range.len() == second.range.len();
     let mut differing_dimensions =
         first.range.iter().zip(&second.range).enumerate().filter(|(_, (left, right))| left != right);
     let (dimension, (left, right)) =
         differing_dimensions.next().filter(|_| is_comparable && differing_dimensions.next().is_none())?;
-    Some((dimension, continued(left, right)?))
+    Some((dimension, contiguous_union(left, right)?))
 }

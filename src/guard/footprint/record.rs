@@ -12,13 +12,15 @@ use camfort_syntax::{Reference, StatementKind, UnitKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::assignment::{Designator, EvaluatedAssignment};
-use super::model::{ElementRead, Footprint, FootprintKind, UnitFootprints, origin, plus, substituted_subscript, swept};
+use super::model::{
+    ElementRead, Footprint, FootprintKind, UnitFootprints, origin_atom, plus_scaled, substituted_subscript, swept_range,
+};
 use super::region::GuardedRegion;
 use super::values::{UnitValues, as_counter, counter_atom, counters_in};
 use crate::affine::{SymbolicSubscript, TextualSum, names_in, shifted};
-use crate::branches::builds;
+use crate::branches::configuration_views;
 use crate::record::FileRecorder;
-use crate::snapshot::{Provenance, UnitSnapshot, own_name};
+use crate::snapshot::{Provenance, UnitSnapshot, unqualified_name};
 
 /// The maximum number of scalar assignments that are followed from one assignment.
 const MAX_SOURCES: usize = 256;
@@ -29,16 +31,20 @@ const MAX_INDEX_LENGTH: usize = 1024;
 type FileArray = (Option<SymbolId>, String);
 
 /// Adds the footprints of a file to its units. A statement is taken from the first configuration that compiles it.
-pub(crate) fn record(view: &FileView<'_>, units: &mut [UnitSnapshot]) {
+pub(crate) fn record_footprints(view: &FileView<'_>, units: &mut [UnitSnapshot]) {
     let mut by_name: FxHashMap<String, UnitFootprints> = FxHashMap::default();
-    for view in builds(view) {
-        for (name, footprints) in of_configuration(&FileRecorder::new(view.tree(), view.names())) {
+    for view in configuration_views(view) {
+        for (name, footprints) in configuration_footprints(&FileRecorder::new(view.tree(), view.names())) {
             let unit = by_name.entry(name).or_default();
-            let known_locations: FxHashSet<_> = unit.all.iter().map(|footprint| footprint.place.location()).collect();
-            unit.all.extend(
-                footprints.all.into_iter().filter(|footprint| !known_locations.contains(&footprint.place.location())),
+            let known_locations: FxHashSet<_> =
+                unit.footprints.iter().map(|footprint| footprint.location.location()).collect();
+            unit.footprints.extend(
+                footprints
+                    .footprints
+                    .into_iter()
+                    .filter(|footprint| !known_locations.contains(&footprint.location.location())),
             );
-            unit.texts.extend(footprints.texts);
+            unit.text_hashes.extend(footprints.text_hashes);
             unit.temporaries.extend(footprints.temporaries);
             unit.constants = footprints.constants.into_iter().chain(std::mem::take(&mut unit.constants)).collect();
             unit.bounds = footprints.bounds.into_iter().chain(std::mem::take(&mut unit.bounds)).collect();
@@ -57,24 +63,28 @@ pub(crate) fn bound_dummies(unit: &UnitSnapshot) -> Vec<String> {
     let sections = subscripts.filter(|subscript| matches!(subscript, SymbolicSubscript::Section(..)));
     let texts: FxHashSet<String> = declared.chain(loops).chain(sections).map(ToString::to_string).collect();
     let names: FxHashSet<&str> = texts.iter().flat_map(|text| names_in(text)).collect();
-    let is_array = |dummy: &str| unit.arrays.iter().any(|array| own_name(&array.array) == dummy);
+    let is_array = |dummy: &str| unit.arrays.iter().any(|array| unqualified_name(&array.array) == dummy);
     unit.dummies.iter().filter(|dummy| names.contains(dummy.as_str()) && !is_array(dummy)).cloned().collect()
 }
 
-fn of_configuration(file: &FileRecorder<'_>) -> Vec<(String, UnitFootprints)> {
+fn configuration_footprints(file: &FileRecorder<'_>) -> Vec<(String, UnitFootprints)> {
     let (mut shapes, mut units) = (FxHashMap::default(), Vec::new());
     for (unit, statements) in own_statements(file.tree).into_iter_enumerated() {
         if statements.is_empty() || file.tree.units[unit].kind == UnitKind::InterfaceBody {
             continue;
         }
-        let text: Vec<u8> = statements.iter().flat_map(|&id| file.unmasked(id, Vec::new())).collect();
+        let text: Vec<u8> = statements.iter().flat_map(|&id| file.unmasked_text(id, Vec::new())).collect();
         let values = UnitValues::new(file, unit, statements);
-        let footprints = UnitFootprints { texts: FxHashSet::from_iter([fnv1a(&text)]), ..UnitFootprints::default() };
-        let mut recorder =
-            UnitRecorder { values: &values, shapes: &mut shapes, arrays: BTreeSet::new(), found: footprints };
-        values.flow.statements.indices().for_each(|position| recorder.statement(position));
-        recorder.assignments();
-        units.push((unit, recorder.arrays, UnitFootprints { constants: values.constants.take(), ..recorder.found }));
+        let footprints =
+            UnitFootprints { text_hashes: FxHashSet::from_iter([fnv1a(&text)]), ..UnitFootprints::default() };
+        let mut recorder = UnitRecorder { values: &values, shapes: &mut shapes, arrays: BTreeSet::new(), footprints };
+        values.flow.statements.indices().for_each(|position| recorder.record_statement(position));
+        recorder.record_assignments();
+        units.push((
+            unit,
+            recorder.arrays,
+            UnitFootprints { constants: values.constants.take(), ..recorder.footprints },
+        ));
     }
     for (_, arrays, footprints) in &mut units {
         for array in arrays.iter() {
@@ -94,12 +104,12 @@ struct UnitRecorder<'v, 't> {
     shapes: &'v mut FxHashMap<FileArray, FxHashSet<Vec<SymbolicSubscript>>>,
     /// The arrays that the unit mentions.
     arrays: BTreeSet<FileArray>,
-    found: UnitFootprints,
+    footprints: UnitFootprints,
 }
 
 impl UnitRecorder<'_, '_> {
     /// Records the declarations, allocations and calls of a statement.
-    fn statement(&mut self, position: FlowPosition) {
+    fn record_statement(&mut self, position: FlowPosition) {
         let (values, file) = (self.values, self.values.file);
         let kind = &values.statement(position).kind;
         for (entity, shape) in kind.shapes() {
@@ -107,47 +117,50 @@ impl UnitRecorder<'_, '_> {
             // A component has no symbol, but a variable may have the same name.
             let symbol = values
                 .symbol(position, entity.name.name)
-                .filter(|_| !file.is_in_type(values.flow.statements[position]));
-            self.found.temporaries.extend(symbol.filter(|&symbol| values.is_local(symbol)).map(|_| name.clone()));
-            let evaluate = |dimension| SymbolicSubscript::of_dimension(dimension, &|bound| values.sum(position, bound));
+                .filter(|_| !file.is_in_type_definition(values.flow.statements[position]));
+            self.footprints.temporaries.extend(symbol.filter(|&symbol| values.is_local(symbol)).map(|_| name.clone()));
+            let evaluate =
+                |dimension| SymbolicSubscript::from_dimension(dimension, &|bound| values.evaluate(position, bound));
             let subscripts: Vec<_> = shape.dimensions.iter().map(evaluate).collect();
             let variable = symbol.map(|symbol| file.resolved.symbol(symbol));
             let is_fixed = variable.is_some_and(|variable| !variable.is_allocatable && !variable.is_pointer);
             if is_fixed || subscripts.iter().any(|bounds| bounds.upper().is_some()) {
-                self.bounds(
+                self.record_bounds(
                     position,
                     symbol,
-                    Designator { name, subscripts, bounds: Vec::new(), place: file.place(entity.span) },
+                    Designator { name, subscripts, bounds: Vec::new(), location: file.provenance(entity.span) },
                 );
             }
         }
         walk_references(&file.tree.names, kind, &mut |reference, access| {
             let variable = Designator::new(values, position, reference).filter(|_| access != Access::Called);
-            let Some(array) = variable else { return self.call(position, reference) };
+            let Some(array) = variable else { return self.record_call(position, reference) };
             let symbol = reference.parts.first().and_then(|part| values.symbol(position, part.name.name));
             if !array.subscripts.is_empty() && self.arrays.insert((symbol, array.name.clone())) {
-                self.found.bounds.insert(array.name.clone(), array.bounds.clone());
+                self.footprints.bounds.insert(array.name.clone(), array.bounds.clone());
             }
             if access == Access::Allocated && reference.arguments().next().is_some() {
-                self.bounds(position, symbol, array);
-            } else if access != Access::Deallocated && !matches!(kind.executed(), StatementKind::Assignment { .. }) {
-                self.found.temporaries.remove(&array.name);
+                self.record_bounds(position, symbol, array);
+            } else if access != Access::Deallocated
+                && !matches!(kind.executed_statement(), StatementKind::Assignment { .. })
+            {
+                self.footprints.temporaries.remove(&array.name);
             }
         });
     }
 
-    fn bounds(&mut self, position: FlowPosition, symbol: Option<SymbolId>, array: Designator) {
+    fn record_bounds(&mut self, position: FlowPosition, symbol: Option<SymbolId>, array: Designator) {
         let region = GuardedRegion::new(self.values, position);
         let with_both_bounds = |subscript: &SymbolicSubscript| {
             SymbolicSubscript::Section(Some(subscript.lower()), subscript.upper().cloned(), None)
         };
         let bounds: Vec<_> = array.subscripts.iter().map(with_both_bounds).collect();
-        let footprint = self.footprint(&array.name, &bounds, &region, Vec::new(), array.place);
+        let footprint = self.footprint(&array.name, &bounds, &region, Vec::new(), array.location);
         self.shapes.entry((symbol, array.name)).or_default().insert(footprint.range.clone());
-        self.found.all.push(Footprint { kind: FootprintKind::Bounds, ..footprint });
+        self.footprints.footprints.push(Footprint { kind: FootprintKind::Bounds, ..footprint });
     }
 
-    fn call(&mut self, position: FlowPosition, reference: &Reference) {
+    fn record_call(&mut self, position: FlowPosition, reference: &Reference) {
         let (values, file) = (self.values, self.values.file);
         let ([part], None) = (reference.parts.as_slice(), values.context(position).intrinsic(reference)) else {
             return;
@@ -155,16 +168,17 @@ impl UnitRecorder<'_, '_> {
         let mut arguments = Vec::new();
         for (number, item) in (1..).zip(reference.arguments()) {
             let name = item.keyword.map_or_else(|| format!("{number}"), |keyword| file.text(keyword.name).to_owned());
-            let indices = vec![values.subscript(position, item)];
-            arguments.push((ElementRead { name, indices, region: 0 }, file.place(item.span)));
+            let indices = vec![values.evaluate_subscript(position, item)];
+            arguments.push((ElementRead { name, indices, region_hash: 0 }, file.provenance(item.span)));
         }
         let region = GuardedRegion::new(values, position);
-        let footprint = self.footprint(file.text(part.name.name), &[], &region, arguments, file.place(part.name.span));
-        self.found.all.push(Footprint { kind: FootprintKind::Call, ..footprint });
+        let footprint =
+            self.footprint(file.text(part.name.name), &[], &region, arguments, file.provenance(part.name.span));
+        self.footprints.footprints.push(Footprint { kind: FootprintKind::Call, ..footprint });
     }
 
     /// Records the assignments to arrays, and those scalar assignments whose value flows into no other footprint.
-    fn assignments(&mut self) {
+    fn record_assignments(&mut self) {
         let positions = self.values.flow.statements.indices();
         let assignments: BTreeMap<_, _> = positions
             .filter_map(|position| Some((position, EvaluatedAssignment::new(self.values, position)?)))
@@ -175,11 +189,13 @@ impl UnitRecorder<'_, '_> {
         for (&root, EvaluatedAssignment { target, region, .. }) in arrays.into_iter().chain(scalars.into_iter().rev()) {
             if !visited_positions.contains(&root) {
                 let reads = self.reads_through_scalars(&assignments, root, &mut visited_positions);
-                footprints
-                    .insert(root, self.footprint(&target.name, &target.indices(), region, reads, target.place.clone()));
+                footprints.insert(
+                    root,
+                    self.footprint(&target.name, &target.indices(), region, reads, target.location.clone()),
+                );
             }
         }
-        self.found.all.extend(
+        self.footprints.footprints.extend(
             footprints.into_values().filter(|footprint| !footprint.range.is_empty() || !footprint.reads.is_empty()),
         );
     }
@@ -193,7 +209,7 @@ impl UnitRecorder<'_, '_> {
         visited_positions: &mut FxHashSet<FlowPosition>,
     ) -> Vec<(ElementRead, Provenance)> {
         let loops = &self.values.flow.loops;
-        let step = loops.innermost(root).and_then(|id| loops.loops[id].variables.first()?.advance(-1));
+        let step = loops.innermost(root).and_then(|id| loops.loops[id].variables.first()?.change_over(-1));
         let counter = self.values.active_counters(root).next().map(counter_atom).zip(step);
         let previous = |atom: &str| {
             counter
@@ -209,14 +225,18 @@ impl UnitRecorder<'_, '_> {
                 continue;
             };
             visited_positions.insert(position);
-            let region = if source.region.all == assignments[&root].region.all { 0 } else { source.region.all };
+            let region = if source.region.conditions_hash == assignments[&root].region.conditions_hash {
+                0
+            } else {
+                source.region.conditions_hash
+            };
             for (read, provenance) in &source.reads {
                 let read =
                     if is_carried { read.map(|index| substituted_subscript(index, &previous)) } else { read.clone() };
-                reads.push((ElementRead { region, ..read }, provenance.clone()));
+                reads.push((ElementRead { region_hash: region, ..read }, provenance.clone()));
             }
             let carries = |next: FlowPosition| next > root && loops.innermost(next) == loops.innermost(root);
-            pending.extend(source.sources.iter().map(|&next| (next, is_carried || carries(next))));
+            pending.extend(source.scalar_sources.iter().map(|&next| (next, is_carried || carries(next))));
         }
         reads
     }
@@ -247,14 +267,15 @@ impl UnitRecorder<'_, '_> {
                 && let Some(range) = region.range(values, last)
             {
                 let atom = counter_atom(last);
-                index = swept(&index, &atom, solved(&atom).map(SymbolicSubscript::Index).as_ref().unwrap_or(range));
+                index =
+                    swept_range(&index, &atom, solved(&atom).map(SymbolicSubscript::Index).as_ref().unwrap_or(range));
                 counter_limit = last;
             }
             substituted_subscript(&index, &counter_name)
         };
         let header = |index: &SymbolicSubscript| {
             let counter = values.counters.get(counters_in(&index.to_string()).pop_last()?)?;
-            Some(file.place(values.statement(counter.header).span))
+            Some(file.provenance(values.statement(counter.header).span))
         };
         // If several statements read an element, the location nearest to the assignment is retained.
         let reads = reads.into_iter().rev();
@@ -266,13 +287,13 @@ impl UnitRecorder<'_, '_> {
                 .enumerate()
                 .map(|(dimension, index)| without_counters(index, Some(dimension)))
                 .collect(),
-            written: indices.iter().map(|index| substituted_subscript(index, &counter_name)).collect(),
+            target_subscripts: indices.iter().map(|index| substituted_subscript(index, &counter_name)).collect(),
             loops: indices.iter().map(header).collect(),
             reads: reads
                 .map(|(read, provenance)| (read.map(|index| without_counters(index, None)), provenance))
                 .collect(),
-            region: region.others,
-            place: provenance,
+            region_hash: region.residual_hash,
+            location: provenance,
         }
     }
 }
@@ -285,8 +306,10 @@ fn solved_for_origins(indices: &[SymbolicSubscript]) -> FxHashMap<String, (usize
         let SymbolicSubscript::Index(index) = index else { continue };
         let varying = index.terms().filter_map(|(atom, sign)| Some((counters_in(atom).pop_last()?, atom, sign)));
         if let Some((_, atom, sign @ (1 | -1))) = varying.max() {
-            let excess = plus(&TextualSum::atom(origin(dimension)), -1, index);
-            solved.entry(atom.clone()).or_insert((dimension, plus(&TextualSum::atom(atom.clone()), sign, &excess)));
+            let excess = plus_scaled(&TextualSum::atom(origin_atom(dimension)), -1, index);
+            solved
+                .entry(atom.clone())
+                .or_insert((dimension, plus_scaled(&TextualSum::atom(atom.clone()), sign, &excess)));
         }
     }
     solved

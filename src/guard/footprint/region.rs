@@ -6,24 +6,24 @@ use camfort_syntax::forms::unparenthesised;
 use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, StatementKind, UnaryOperator};
 use rustc_hash::FxHashMap;
 
-use super::model::{continued, ends, plus, triplet};
+use super::model::{contiguous_union, plus_scaled, range_ends, triplet};
 use super::values::{UnitValues, as_counter};
 use crate::affine::{SymbolicSubscript, TextualSum, shifted, text_of};
 
 /// The number of enclosing constructs, and of branches in each, that identify a region.
-const CONTEXT: usize = 16;
+const MAX_CONTEXT: usize = 16;
 /// The number of attempts to express a condition as a range, which is enough for four boundary rows in any order.
-const PASSES: usize = 4;
+const MAX_PASSES: usize = 4;
 
 /// The conditions under which a statement is executed.
 #[derive(Default)]
 pub(super) struct GuardedRegion {
     /// The ranges of the counters that the conditions restrict.
-    narrowed: FxHashMap<usize, SymbolicSubscript>,
+    narrowed_ranges: FxHashMap<usize, SymbolicSubscript>,
     /// A hash of all conditions.
-    pub all: u64,
+    pub conditions_hash: u64,
     /// A hash of the conditions that restrict no range, or 0 if there are none.
-    pub others: u64,
+    pub residual_hash: u64,
 }
 
 impl GuardedRegion {
@@ -31,16 +31,16 @@ impl GuardedRegion {
         let (tree, id) = (values.file.tree, values.flow.statements[position]);
         let (mut region, mut tests) = (GuardedRegion::default(), Vec::new());
         let enclosing_constructs = std::iter::successors(tree.construct_of[id], |&inner| tree.constructs[inner].parent);
-        for construct in enclosing_constructs.take(CONTEXT).collect::<Vec<_>>().into_iter().rev() {
+        for construct in enclosing_constructs.take(MAX_CONTEXT).collect::<Vec<_>>().into_iter().rev() {
             let headers = &tree.constructs[construct].headers;
             let preceding_headers = &headers[..headers.partition_point(|&header| header < id)];
-            for header in &preceding_headers[preceding_headers.len().saturating_sub(CONTEXT)..] {
+            for header in &preceding_headers[preceding_headers.len().saturating_sub(MAX_CONTEXT)..] {
                 let (statement, is_taken) = (&tree.statements[*header], preceding_headers.last() == Some(header));
                 let Some(header_position) = values.flow.position(*header) else { continue };
                 if let StatementKind::IfThen(condition) | StatementKind::ElseIf(condition, _) = &statement.kind {
                     add_conjuncts(&mut tests, header_position, condition, is_taken);
                 } else if is_taken && matches!(statement.kind, StatementKind::Case { .. }) {
-                    region.add(&values.context(header_position).text(statement.span), false);
+                    region.add_condition(&values.context(header_position).text(statement.span), false);
                 }
             }
         }
@@ -48,14 +48,15 @@ impl GuardedRegion {
             add_conjuncts(&mut tests, position, condition, true);
         }
         // A test such as `k /= n-1` narrows the range only after `k /= n` has done so.
-        for pass in 1..=PASSES {
+        for pass in 1..=MAX_PASSES {
             tests.retain(|&(test_position, condition, is_true)| {
-                let restricted = region.restricted(values, test_position, condition, is_true);
-                let is_postponed = restricted.is_none() && pass < PASSES;
+                let restricted = region.restricted_range(values, test_position, condition, is_true);
+                let is_postponed = restricted.is_none() && pass < MAX_PASSES;
                 if !is_postponed {
-                    region.add(&format!("{is_true} {}", text_of(condition, &tree.names)), restricted.is_some());
+                    region
+                        .add_condition(&format!("{is_true} {}", text_of(condition, &tree.names)), restricted.is_some());
                 }
-                region.narrowed.extend(restricted);
+                region.narrowed_ranges.extend(restricted);
                 is_postponed
             });
         }
@@ -64,18 +65,18 @@ impl GuardedRegion {
 
     /// Returns the values that a counter takes in the region.
     pub(super) fn range<'r>(&'r self, values: &'r UnitValues<'_>, counter: usize) -> Option<&'r SymbolicSubscript> {
-        self.narrowed.get(&counter).or_else(|| Some(&values.counters.get(counter)?.range))
+        self.narrowed_ranges.get(&counter).or_else(|| Some(&values.counters.get(counter)?.range))
     }
 
     /// Adds a condition to the hashes, which do not depend on the order of the conditions.
-    fn add(&mut self, condition: &str, is_in_range: bool) {
+    fn add_condition(&mut self, condition: &str, is_in_range: bool) {
         let hash = fnv1a(condition.as_bytes()) as u64;
-        self.all = self.all.wrapping_add(hash);
-        self.others = self.others.wrapping_add(if is_in_range { 0 } else { hash });
+        self.conditions_hash = self.conditions_hash.wrapping_add(hash);
+        self.residual_hash = self.residual_hash.wrapping_add(if is_in_range { 0 } else { hash });
     }
 
     /// Returns the counter that a comparison restricts, with the range that remains.
-    fn restricted(
+    fn restricted_range(
         &self,
         values: &UnitValues<'_>,
         position: FlowPosition,
@@ -85,20 +86,21 @@ impl GuardedRegion {
         use BinaryOperator::{Equal, Greater, GreaterEqual, Less, LessEqual, NotEqual};
         let ExpressionKind::Binary(operations) = &unparenthesised(comparison).kind else { return None };
         if is_true && operations.rest.iter().all(|(operator, _)| *operator == BinaryOperator::Or) {
-            let mut parts = operations.operands().map(|operand| self.restricted(values, position, operand, true));
+            let mut parts = operations.operands().map(|operand| self.restricted_range(values, position, operand, true));
             let (counter, first) = parts.next()??;
             let union = parts.try_fold(first, |union, part| {
-                continued(&union, &part.filter(|restriction| restriction.0 == counter)?.1)
+                contiguous_union(&union, &part.filter(|restriction| restriction.0 == counter)?.1)
             });
             return Some((counter, union?));
         }
         let [(operator, right)] = operations.rest.as_slice() else { return None };
-        let difference = plus(&values.sum(position, &operations.first), -1, &values.sum(position, right));
+        let difference =
+            plus_scaled(&values.evaluate(position, &operations.first), -1, &values.evaluate(position, right));
         let (atom, sign) = difference.terms().max_by_key(|(atom, _)| as_counter(atom))?;
         let counter = as_counter(atom).filter(|_| operator.is_relational() && matches!(sign, 1 | -1))?;
-        let limit = plus(&TextualSum::atom(atom.clone()), -sign, &difference);
+        let limit = plus_scaled(&TextualSum::atom(atom.clone()), -sign, &difference);
         let range = self.range(values, counter)?;
-        let (lower, upper) = ends(range)?;
+        let (lower, upper) = range_ends(range)?;
         let allows_less = matches!(operator, Less | LessEqual | NotEqual) == is_true;
         let allows_greater = matches!(operator, Greater | GreaterEqual | NotEqual) == is_true;
         let gap = i64::from(matches!(operator, Equal | LessEqual | GreaterEqual) != is_true);

@@ -4,7 +4,8 @@ use std::cell::RefCell;
 use std::collections::BTreeSet;
 
 use camfort_semantics::flow::{
-    Definition, DefinitionKind, FlowPosition, SsaValue, UnitFlow, Use, assignment_of, canonical, scalar_of, unit_flow,
+    Definition, DefinitionKind, FlowPosition, SsaValue, UnitFlow, Use, assignment_of, canonical_symbol,
+    scalar_variable, unit_flow,
 };
 use camfort_semantics::names::{ExpressionContext, SymbolId, SymbolKind};
 use camfort_semantics::procedures::effects;
@@ -16,7 +17,7 @@ use rustc_hash::FxHashMap;
 use super::model::{operand_text, triplet};
 use crate::affine::{SumText, SymbolicSubscript, TextualSum, names_in, sum_with, text_of};
 use crate::record::FileRecorder;
-use crate::snapshot::list;
+use crate::snapshot::subscripts_text;
 
 /// The maximum length of the text that replaces a scalar. Repeated substitution could double it with each assignment.
 const MAX_VALUE_LENGTH: usize = 80;
@@ -54,7 +55,7 @@ pub(super) struct UnitValues<'t> {
     /// The named constants in the expressions that were evaluated.
     pub constants: RefCell<FxHashMap<String, i64>>,
     /// The value that each assignment to an index scalar stores.
-    assigned: FxHashMap<FlowPosition, TextualSum>,
+    assigned_values: FxHashMap<FlowPosition, TextualSum>,
 }
 
 impl<'t> UnitValues<'t> {
@@ -65,19 +66,19 @@ impl<'t> UnitValues<'t> {
         // The effects omit the scalars in loop bounds, allocations and most arguments.
         for (position, &id) in (0..).map(FlowPosition::new).zip(&statements) {
             walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
-                let scalar = scalar_of(tree, resolved, id, reference).filter(|_| access != Access::Assigned);
+                let scalar = scalar_variable(tree, resolved, id, reference).filter(|_| access != Access::Assigned);
                 let variable = scalar.and_then(|(symbol, components)| effects.variables.get(symbol, components));
-                effects.uses.extend(variable.map(|variable| Use { position, variable, flows: false }));
+                effects.uses.extend(variable.map(|variable| Use { position, variable, is_data_flow: false }));
             });
         }
         effects.uses.sort_unstable();
         effects.uses.dedup_by_key(|variable_use| (variable_use.position, variable_use.variable));
         let flow = unit_flow(tree, resolved, unit, statements, effects);
         let (counters, constants, assigned) = Default::default();
-        let mut values = UnitValues { file, flow, counters, constants, assigned };
+        let mut values = UnitValues { file, flow, counters, constants, assigned_values: assigned };
         for position in values.flow.statements.indices() {
             values.open_loops(position);
-            values.assigned.extend(values.index_value(position).map(|value| (position, value)));
+            values.assigned_values.extend(values.index_value(position).map(|value| (position, value)));
         }
         values
     }
@@ -93,14 +94,17 @@ impl<'t> UnitValues<'t> {
 
     pub(super) fn symbol(&self, position: FlowPosition, name: Name) -> Option<SymbolId> {
         let resolved = self.file.resolved;
-        resolved.symbol_at(self.flow.statements[position], name).map(|symbol| canonical(resolved, symbol))
+        resolved.symbol_at(self.flow.statements[position], name).map(|symbol| canonical_symbol(resolved, symbol))
     }
 
     fn open_loops(&mut self, header: FlowPosition) {
         let kind = &self.statement(header).kind;
         let mut open = |name, first, last, step: Option<&Expression>| {
-            let range =
-                triplet(self.sum(header, first), self.sum(header, last), step.map(|step| self.sum(header, step)));
+            let range = triplet(
+                self.evaluate(header, first),
+                self.evaluate(header, last),
+                step.map(|step| self.evaluate(header, step)),
+            );
             self.counters.push(Counter { name, header, range });
         };
         if let StatementKind::Do { control: DoControl::Counted { variable, lower, upper, step }, .. } = kind
@@ -121,7 +125,7 @@ impl<'t> UnitValues<'t> {
     pub(super) fn active_counters(&self, position: FlowPosition) -> impl Iterator<Item = usize> {
         let loops = &self.flow.loops;
         let before = |position: FlowPosition| self.counters.partition_point(|counter| counter.header < position);
-        let headers = loops.chain(loops.innermost(position)).map(|id| loops.loops[id].first);
+        let headers = loops.self_and_ancestors(loops.innermost(position)).map(|id| loops.loops[id].first_position);
         headers.flat_map(move |header| before(header)..before(header + 1))
     }
 
@@ -130,16 +134,16 @@ impl<'t> UnitValues<'t> {
         let (target, value, _) = assignment_of(&self.statement(position).kind)?;
         let name = target.as_name()?.name;
         self.file.resolved.symbol(self.symbol(position, name)?).type_.filter(|type_| type_.is_integer())?;
-        let sum = self.sum(position, value);
+        let sum = self.evaluate(position, value);
         let text = SumText(&sum).to_string();
         let is_recursive = names_in(&text).any(|mentioned_name| mentioned_name == self.file.text(name));
         (!is_recursive && !limits::exceeds!(text.len(), MAX_VALUE_LENGTH)).then_some(sum)
     }
 
     /// Returns the index of the use of a scalar in the unit's effects.
-    pub(super) fn use_of(&self, position: FlowPosition, scalar: &Reference) -> Option<usize> {
+    pub(super) fn use_index(&self, position: FlowPosition, scalar: &Reference) -> Option<usize> {
         let (symbol, components) =
-            scalar_of(self.file.tree, self.file.resolved, self.flow.statements[position], scalar)?;
+            scalar_variable(self.file.tree, self.file.resolved, self.flow.statements[position], scalar)?;
         let variable = self.flow.effects.variables.get(symbol, components)?;
         self.flow.uses_at(position).find(|&use_index| self.flow.effects.uses[use_index].variable == variable)
     }
@@ -165,11 +169,11 @@ impl<'t> UnitValues<'t> {
     }
 
     /// Returns the value of an expression.
-    pub(super) fn sum(&self, position: FlowPosition, expression: &Expression) -> TextualSum {
+    pub(super) fn evaluate(&self, position: FlowPosition, expression: &Expression) -> TextualSum {
         sum_with(expression, &self.file.tree.names, &|operand| {
             let reference =
                 if let ExpressionKind::Reference(reference) = &operand.kind { Some(reference) } else { None };
-            let value = reference.and_then(|reference| self.scalar(position, reference));
+            let value = reference.and_then(|reference| self.scalar_value(position, reference));
             value.unwrap_or_else(|| {
                 let text = reference.map(|reference| self.reference_text(position, reference));
                 let text = text.or_else(|| self.product_text(position, operand));
@@ -179,22 +183,26 @@ impl<'t> UnitValues<'t> {
     }
 
     /// Returns the value of a subscript or an argument.
-    pub(super) fn subscript(&self, position: FlowPosition, item: &Argument) -> SymbolicSubscript {
-        SymbolicSubscript::from_argument(item, &|expression| self.sum(position, expression))
+    pub(super) fn evaluate_subscript(&self, position: FlowPosition, item: &Argument) -> SymbolicSubscript {
+        SymbolicSubscript::from_argument(item, &|expression| self.evaluate(position, expression))
     }
 
     fn reference_text(&self, position: FlowPosition, reference: &Reference) -> String {
         let part_text = |part: &Part| {
             let items = part.lists.iter().flat_map(|list| &list.items);
-            let items: Vec<_> = items.map(|item| self.subscript(position, item)).collect();
-            format!("{}{}", self.file.text(part.name.name), list(part.lists.first().map(|_| items.as_slice())))
+            let items: Vec<_> = items.map(|item| self.evaluate_subscript(position, item)).collect();
+            format!(
+                "{}{}",
+                self.file.text(part.name.name),
+                subscripts_text(part.lists.first().map(|_| items.as_slice()))
+            )
         };
         reference.parts.iter().map(part_text).collect::<Vec<_>>().join("%")
     }
 
     fn product_text(&self, position: FlowPosition, product: &Expression) -> Option<String> {
         let ExpressionKind::Binary(operations) = &product.kind else { return None };
-        let factor = |operand: &Expression| match operand_text(&self.sum(position, operand)) {
+        let factor = |operand: &Expression| match operand_text(&self.evaluate(position, operand)) {
             text if text.contains(['*', '/']) => format!("({text})"),
             text => text,
         };
@@ -207,7 +215,7 @@ impl<'t> UnitValues<'t> {
     }
 
     /// Returns the value of a counter or an index scalar. Any other name stands for itself.
-    fn scalar(&self, position: FlowPosition, reference: &Reference) -> Option<TextualSum> {
+    fn scalar_value(&self, position: FlowPosition, reference: &Reference) -> Option<TextualSum> {
         let name = reference.as_name()?.name;
         if let Some(counter) = self.active_counters(position).find(|&counter| self.counters[counter].name == name) {
             return Some(TextualSum::atom(counter_atom(counter)));
@@ -216,8 +224,9 @@ impl<'t> UnitValues<'t> {
         if let SymbolKind::Parameter(Some(value)) = self.file.resolved.symbol(symbol).kind {
             self.constants.borrow_mut().insert(self.file.text(name).to_owned(), value);
         }
-        let use_index = self.use_of(position, reference)?;
-        let is_overwritten = matches!(self.flow.values.all[self.flow.values.of_use[use_index]?], SsaValue::Defined(_));
+        let use_index = self.use_index(position, reference)?;
+        let is_overwritten =
+            matches!(self.flow.values.all[self.flow.values.value_by_use[use_index]?], SsaValue::Defined(_));
         (is_overwritten || self.is_local(symbol)).then(|| self.reaching_value(position, use_index))?
     }
 
@@ -226,9 +235,11 @@ impl<'t> UnitValues<'t> {
         let (mut values, mut is_passed) = (BTreeSet::new(), false);
         for definition in self.definitions(use_index) {
             match definition.kind {
-                DefinitionKind::Called | DefinitionKind::Passed if !definition.kills => is_passed = true,
-                DefinitionKind::Assigned if definition.position < position => {
-                    values.insert(self.assigned.get(&definition.position)?);
+                DefinitionKind::CallArgument | DefinitionKind::FunctionArgument if !definition.kills => {
+                    is_passed = true
+                }
+                DefinitionKind::Assignment if definition.position < position => {
+                    values.insert(self.assigned_values.get(&definition.position)?);
                 }
                 _ => return None,
             }

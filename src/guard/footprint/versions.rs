@@ -7,13 +7,15 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use similar::Algorithm;
 
 use super::difference::{self, FootprintChange};
-use super::model::{ElementRead, Footprint, FootprintKind, UnitFootprints, inquiry, plus, substituted_subscript};
+use super::model::{
+    ElementRead, Footprint, FootprintKind, UnitFootprints, inquiry_atom, plus_scaled, substituted_subscript,
+};
 use super::pairing::TargetFootprints;
-use crate::affine::{SymbolicSubscript, TextualSum, names_in, renamed, shifted};
-use crate::aligned::Aligned;
+use crate::affine::{SymbolicSubscript, TextualSum, names_in, renamed_text, shifted};
+use crate::aligned::AlignedVersions;
 use crate::calls::{ProceduresByName, dummy_name};
 use crate::changes::ChangedArrays;
-use crate::snapshot::{Provenance, UnitSnapshot, list, own_name};
+use crate::snapshot::{Provenance, UnitSnapshot, subscripts_text, unqualified_name};
 
 /// The differences between the footprints of two programs.
 #[derive(Clone, Debug, Default)]
@@ -26,21 +28,21 @@ pub struct FootprintComparison {
 
 /// Compares the footprints of the units that changed.
 pub(crate) fn compare(
-    aligned: &Aligned<'_>,
+    aligned: &AlignedVersions<'_>,
     arrays: &ChangedArrays<'_>,
     calls: &ProceduresByName<'_, '_>,
 ) -> FootprintComparison {
     let mut result = FootprintComparison::default();
     for units in aligned.units.iter().map(|&(old, new)| [&aligned.old.units[old], &aligned.new.units[new]]) {
         let [Some(old), Some(new)] = units.map(|unit| unit.footprints.as_deref()) else { continue };
-        if old.texts == new.texts {
+        if old.text_hashes == new.text_hashes {
             continue;
         }
         let mut names = renamed_dummies(units);
         for (name, array) in arrays_of(units[0]) {
-            let current = arrays.names.current(array);
-            if name == own_name(array) && name != own_name(&current) {
-                names.entry(name.to_owned()).or_insert_with(|| own_name(&current).to_owned());
+            let current = arrays.renamings.current_name(array);
+            if name == unqualified_name(array) && name != unqualified_name(&current) {
+                names.entry(name.to_owned()).or_insert_with(|| unqualified_name(&current).to_owned());
             }
         }
         let mut assumed: Vec<String> = names.iter().map(|(old, new)| format!("'{old}' is now '{new}'")).collect();
@@ -50,7 +52,10 @@ pub(crate) fn compare(
         }
         let reshaped =
             arrays_of(units[1]).filter(|(_, array)| arrays.is_changed(array)).map(|(name, _)| name).collect();
-        result.changes.push(UnitVersions { units, old: &with_names(old, &names), new, reshaped, calls }.changes());
+        result.changes.push(
+            UnitVersions { units, old: &renamed_footprints(old, &names), new, reshaped_arrays: reshaped, calls }
+                .changes(),
+        );
     }
     result
 }
@@ -62,7 +67,7 @@ fn arrays_of(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &str)> {
         .iter()
         .flat_map(|statement| &statement.uses)
         .map(|array_use| (&*array_use.name, &*array_use.array));
-    unit.arrays.iter().map(|declared| (own_name(&declared.array), declared.array.as_str())).chain(used_arrays)
+    unit.arrays.iter().map(|declared| (unqualified_name(&declared.array), declared.array.as_str())).chain(used_arrays)
 }
 
 /// Maps each dummy argument that disappeared to the new dummy argument in its position.
@@ -79,17 +84,17 @@ fn renamed_dummies(units: [&UnitSnapshot; 2]) -> FxHashMap<String, String> {
         .collect()
 }
 
-fn with_names(unit: &UnitFootprints, names: &FxHashMap<String, String>) -> UnitFootprints {
+fn renamed_footprints(unit: &UnitFootprints, names: &FxHashMap<String, String>) -> UnitFootprints {
     let value = |name: &str| names.get(name).cloned().map(TextualSum::atom);
     let rename = |(array, bounds): (&String, &Vec<SymbolicSubscript>)| {
-        (renamed(array, names), bounds.iter().map(|dimension| substituted_subscript(dimension, &value)).collect())
+        (renamed_text(array, names), bounds.iter().map(|dimension| substituted_subscript(dimension, &value)).collect())
     };
     let mut unit = UnitFootprints { bounds: unit.bounds.iter().map(rename).collect(), ..unit.clone() };
-    for footprint in &mut unit.all {
+    for footprint in &mut unit.footprints {
         footprint.substitute(&value);
-        footprint.target = renamed(&footprint.target, names);
+        footprint.target = renamed_text(&footprint.target, names);
         if footprint.kind == FootprintKind::Assignment {
-            rename_reads(footprint, |name| Some(renamed(name, names)));
+            rename_reads(footprint, |name| Some(renamed_text(name, names)));
         }
     }
     unit
@@ -109,17 +114,19 @@ struct UnitVersions<'a, 's> {
     old: &'a UnitFootprints,
     new: &'a UnitFootprints,
     /// The arrays whose layout changed. The rules G001 to G006 compare their uses.
-    reshaped: FxHashSet<&'a str>,
+    reshaped_arrays: FxHashSet<&'a str>,
     calls: &'a ProceduresByName<'a, 's>,
 }
 
 impl UnitVersions<'_, '_> {
     fn changes(&self) -> Vec<FootprintChange> {
-        let inquiries = self.inquiries();
-        let (old, new) =
-            (self.comparable(self.old, self.new, &inquiries), self.comparable(self.new, self.old, &inquiries));
+        let inquiries = self.inquiry_values();
+        let (old, new) = (
+            self.comparable_footprints(self.old, self.new, &inquiries),
+            self.comparable_footprints(self.new, self.old, &inquiries),
+        );
         let added = self.new.temporaries.iter().filter(|array| !self.old.bounds.contains_key(*array));
-        let mut changes: Vec<_> = added.filter_map(|array| difference::of_temporary(array, &new)).collect();
+        let mut changes: Vec<_> = added.filter_map(|array| difference::check_temporary(array, &new)).collect();
         let mut targets: BTreeMap<_, TargetFootprints> = BTreeMap::new();
         old.into_iter().for_each(|footprint| {
             targets.entry((footprint.kind, footprint.target.clone())).or_default().old.push(footprint)
@@ -132,8 +139,8 @@ impl UnitVersions<'_, '_> {
                 changes.extend(self.changed_arguments(&target, rest));
                 continue;
             }
-            for (old, new) in self.pairs(&mut rest) {
-                changes.extend(difference::of_pair(&old, &new, &rest));
+            for (old, new) in self.pair_footprints(&mut rest) {
+                changes.extend(difference::compare_pair(&old, &new, &rest));
             }
         }
         changes
@@ -142,30 +149,31 @@ impl UnitVersions<'_, '_> {
     fn changed_arguments(&self, procedure: &str, mut calls: TargetFootprints) -> Vec<FootprintChange> {
         let Some([old_callee, new_callee]) = self.calls.callees(self.units, procedure) else { return Vec::new() };
         let names = renamed_dummies([old_callee, new_callee]);
-        calls
-            .old
-            .iter_mut()
-            .for_each(|call| rename_reads(call, |position| Some(renamed(dummy_name(old_callee, position)?, &names))));
+        calls.old.iter_mut().for_each(|call| {
+            rename_reads(call, |position| Some(renamed_text(dummy_name(old_callee, position)?, &names)))
+        });
         calls.new.iter_mut().for_each(|call| rename_reads(call, |position| dummy_name(new_callee, position).cloned()));
-        self.pairs(&mut calls)
+        self.pair_footprints(&mut calls)
             .iter()
-            .filter_map(|(old, new)| difference::of_call(old, new, &new_callee.bound_dummies))
+            .filter_map(|(old, new)| difference::compare_calls(old, new, &new_callee.bound_dummies))
             .collect()
     }
 
     /// Returns the values of LBOUND, UBOUND and SIZE. Both versions use the same values, so that new bounds are
     /// reported at the declaration and not at every `a(:)`.
-    fn inquiries(&self) -> FxHashMap<String, TextualSum> {
+    fn inquiry_values(&self) -> FxHashMap<String, TextualSum> {
         let mut values = FxHashMap::default();
         let mut arrays: Vec<_> = self.old.bounds.iter().chain(&self.new.bounds).collect();
         arrays.sort_by_key(|(_, bounds)| bounds.iter().all(|dimension| dimension.upper().is_some()));
-        for (array, bounds) in arrays.into_iter().filter(|(array, _)| !self.reshaped.contains(array.as_str())) {
+        for (array, bounds) in arrays.into_iter().filter(|(array, _)| !self.reshaped_arrays.contains(array.as_str())) {
             for (dimension, range) in bounds.iter().enumerate() {
                 let SymbolicSubscript::Section(Some(lower), upper, _) = range else { continue };
-                let [lbound, ubound, size] = ["lbound", "ubound", "size"].map(|name| inquiry(name, array, dimension));
-                let upper =
-                    upper.clone().unwrap_or_else(|| plus(&shifted(lower, -1), 1, &TextualSum::atom(size.clone())));
-                let extent = plus(&shifted(&upper, 1), -1, lower);
+                let [lbound, ubound, size] =
+                    ["lbound", "ubound", "size"].map(|name| inquiry_atom(name, array, dimension));
+                let upper = upper
+                    .clone()
+                    .unwrap_or_else(|| plus_scaled(&shifted(lower, -1), 1, &TextualSum::atom(size.clone())));
+                let extent = plus_scaled(&shifted(&upper, 1), -1, lower);
                 values.extend((bounds.len() == 1).then(|| (format!("size({array})"), extent.clone())));
                 values.extend([(lbound, lower.clone()), (ubound, upper), (size, extent)]);
             }
@@ -174,7 +182,7 @@ impl UnitVersions<'_, '_> {
     }
 
     /// Returns the footprints of one version, with values in place of the inquiries and of the constants that changed.
-    fn comparable(
+    fn comparable_footprints(
         &self,
         version: &UnitFootprints,
         other_version: &UnitFootprints,
@@ -184,10 +192,11 @@ impl UnitVersions<'_, '_> {
             let value = version.constants.get(name)?;
             (value != other_version.constants.get(name)?).then(|| TextualSum::constant(*value))
         };
-        let avoids_reshaped = |text: &str| !names_in(text).any(|name| self.reshaped.contains(name));
-        let mut footprints = version.all.clone();
-        footprints
-            .retain(|footprint| avoids_reshaped(&footprint.target) && avoids_reshaped(&list(Some(&footprint.range))));
+        let avoids_reshaped = |text: &str| !names_in(text).any(|name| self.reshaped_arrays.contains(name));
+        let mut footprints = version.footprints.clone();
+        footprints.retain(|footprint| {
+            avoids_reshaped(&footprint.target) && avoids_reshaped(&subscripts_text(Some(&footprint.range)))
+        });
         for footprint in &mut footprints {
             footprint.reads.retain(|read, _| avoids_reshaped(&read.text()));
             footprint.substitute(&|atom| inquiries.get(atom).cloned());
@@ -198,11 +207,11 @@ impl UnitVersions<'_, '_> {
 
     /// Pairs footprints, and replaces a named constant by its value if the counterpart has a number in its place. Two
     /// constants stay distinct even if their values are equal, as `nx` and `ny` are on a square grid.
-    fn pairs(&self, target: &mut TargetFootprints) -> Vec<(Footprint, Footprint)> {
+    fn pair_footprints(&self, target: &mut TargetFootprints) -> Vec<(Footprint, Footprint)> {
         let value = |name: &str| self.new.constants.get(name).or_else(|| self.old.constants.get(name)).copied();
         let constants = |footprint: &Footprint| {
             let mut counts: FxHashMap<String, usize> = FxHashMap::default();
-            for text in footprint.reads.keys().map(ElementRead::text).chain([list(Some(&footprint.range))]) {
+            for text in footprint.reads.keys().map(ElementRead::text).chain([subscripts_text(Some(&footprint.range))]) {
                 let names = names_in(&text).filter(|name| value(name).is_some());
                 names.for_each(|name| *counts.entry(name.to_owned()).or_default() += 1);
             }

@@ -2,30 +2,35 @@
 //! against their array bounds.
 
 use super::checker::{Checker, MAX_FACTS};
-use super::facts::{DataFault, FactKind};
+use super::facts::{DataFault, DataFaultKind};
 use crate::data::{DataPosition, Scanned};
 use crate::evaluate::{ReadOrigin, scan_text};
-use crate::expression::{DataExpression, DataSubscript, Value, text};
+use crate::expression::{DataExpression, DataSubscript, Value, expression_text};
 use crate::plan::{FailurePoint, ReadStep};
 
 impl<'p> Checker<'p, '_> {
     /// Checks the values read so far against the conditions that must hold after a READ.
-    pub(super) fn needs(&mut self, read: &'p ReadStep) {
+    pub(super) fn check_conditions(&mut self, read: &'p ReadStep) {
         for requirement in &read.needs {
             // Several elements of an array may violate a condition, and each is reported.
             for _ in 0..if requirement.is_approximate { 1 } else { MAX_FACTS } {
                 let evaluator = self.evaluator(false);
-                if evaluator.truth(&requirement.condition) != Some(false) {
+                if evaluator.evaluate_condition(&requirement.condition) != Some(false) {
                     break;
                 }
                 let Some(origin) = evaluator.witness(&requirement.condition) else { break };
                 let in_string = self.item_in_string(&requirement.condition, origin);
-                let value_text = self.broken(&requirement.condition, origin, requirement.is_approximate);
-                let (position, value_text, fault) = in_string.unwrap_or((origin.place, value_text, None));
-                let kind =
-                    fault.unwrap_or_else(|| FactKind::Breaks(text(&requirement.condition, &self.plan.variables, true)));
+                let value_text = self.blame_value(&requirement.condition, origin, requirement.is_approximate);
+                let (position, value_text, fault) = in_string.unwrap_or((origin.position, value_text, None));
+                let kind = fault.unwrap_or_else(|| {
+                    DataFaultKind::ViolatesCondition(expression_text(
+                        &requirement.condition,
+                        &self.plan.variables,
+                        true,
+                    ))
+                });
                 let fault = DataFault::new(read.at, origin.file as usize, position, value_text, kind);
-                self.add(DataFault {
+                self.add_fault(DataFault {
                     failure: Some(requirement.failure.clone()),
                     is_approximate: requirement.is_approximate,
                     ..fault
@@ -36,12 +41,12 @@ impl<'p> Checker<'p, '_> {
 
     /// Returns the text of the value that was read at `origin` into a variable of the violated condition. Marks that
     /// value as invalid unless `keeps_value` is set.
-    fn broken(&mut self, condition: &DataExpression, origin: ReadOrigin, keeps_value: bool) -> String {
+    fn blame_value(&mut self, condition: &DataExpression, origin: ReadOrigin, keeps_value: bool) -> String {
         let mut variables = Vec::new();
-        condition.variables(&mut |variable| variables.push(variable));
+        condition.for_each_variable(&mut |variable| variables.push(variable));
         for variable in variables {
-            if let Some(cell) = self.cells.find(variable, origin) {
-                cell.is_broken |= !keeps_value;
+            if let Some(cell) = self.store.find_by_origin(variable, origin) {
+                cell.violated_condition |= !keeps_value;
                 return cell.value.as_ref().map_or(String::new(), ToString::to_string);
             }
         }
@@ -54,27 +59,30 @@ impl<'p> Checker<'p, '_> {
         &self,
         condition: &DataExpression,
         origin: ReadOrigin,
-    ) -> Option<(DataPosition, String, Option<FactKind>)> {
+    ) -> Option<(DataPosition, String, Option<DataFaultKind>)> {
         let DataExpression::FromText(read) = condition else {
             let mut item = None;
-            condition.each_part(&mut |part| item = item.take().or_else(|| self.item_in_string(part, origin)));
+            condition.for_each_operand(&mut |part| item = item.take().or_else(|| self.item_in_string(part, origin)));
             return item;
         };
         let evaluator = self.evaluator(false);
-        let Value::Character(text) = evaluator.scalar(&read.text)? else { return None };
+        let Value::Character(text) = evaluator.evaluate_scalar(&read.text)? else { return None };
         let (index, scanned) = scan_text(read, &text)?;
         let (name, data_type) = read.items[index].clone();
         let (field_position, value_text, fault) = match scanned {
-            Scanned::Value(field) if !read.is_status => (field.place, field.value?.to_string(), None),
-            Scanned::Bad(fault) => (fault.place, fault.text.clone(), Some(FactKind::of_value(&fault, name, data_type))),
-            Scanned::Value(_) | Scanned::Null | Scanned::End => return None,
+            Scanned::Value(field) if !read.is_status => (field.position, field.value?.to_string(), None),
+            Scanned::Invalid(fault) => {
+                (fault.position, fault.text.clone(), Some(DataFaultKind::from_value_fault(&fault, name, data_type)))
+            }
+            Scanned::Value(_) | Scanned::Null | Scanned::EndOfFile => return None,
         };
         let first = match &read.text {
-            DataExpression::Substring(_, from, _) => u32::try_from(evaluator.integer(from)?).ok()?,
+            DataExpression::Substring(_, from, _) => u32::try_from(evaluator.evaluate_integer(from)?).ok()?,
             _ => 1,
         };
-        let column = origin.place.column.saturating_add(first).saturating_add(field_position.column).saturating_sub(2);
-        let position = DataPosition { column, ..origin.place };
+        let column =
+            origin.position.column.saturating_add(first).saturating_add(field_position.column).saturating_sub(2);
+        let position = DataPosition { column, ..origin.position };
         (evaluator.witness(&read.text) == Some(origin)).then_some((position, value_text, fault))
     }
 
@@ -91,21 +99,31 @@ impl<'p> Checker<'p, '_> {
             _ => return,
         };
         let (plan, evaluator) = (self.plan, self.evaluator(false));
-        let is_empty = || evaluator.element_numbers(reference).is_some_and(|numbers| numbers.is_empty());
+        let is_empty = || evaluator.element_indices(reference).is_some_and(|numbers| numbers.is_empty());
         let exceeded =
             subscripts.into_iter().zip(&plan.variables[array.index()].bounds).find_map(|(subscript, bounds)| {
                 // Old programs declare dummy arrays with one element.
                 let (subscript, upper) = (subscript?, bounds[1].filter(|&upper| Some(upper) > bounds[0])?);
-                (evaluator.integer(subscript)? > i128::from(upper) && !is_empty()).then_some((subscript, upper))
+                (evaluator.evaluate_integer(subscript)? > i128::from(upper) && !is_empty())
+                    .then_some((subscript, upper))
             });
         let Some((subscript, upper)) = exceeded else { return };
-        let limit = self.limits.iter().rev().find(|(variable, _)| *subscript == DataExpression::Variable(*variable));
+        let limit =
+            self.loop_limits.iter().rev().find(|(variable, _)| *subscript == DataExpression::Variable(*variable));
         let cause = limit.map_or(subscript, |(_, limit)| limit);
-        let Some(origin) = evaluator.witness(cause).filter(|_| evaluator.integer(cause).is_some()) else { return };
+        let Some(origin) = evaluator.witness(cause).filter(|_| evaluator.evaluate_integer(cause).is_some()) else {
+            return;
+        };
         let message = format!("a subscript of '{}' is out of bounds", plan.variables[array.index()].name);
-        let kind = FactKind::Breaks(format!("{} <= {upper}", text(cause, &plan.variables, true)));
-        let fault =
-            DataFault::new(read.at, origin.file as usize, origin.place, self.broken(cause, origin, false), kind);
-        self.add(DataFault { failure: Some(FailurePoint { at: read.at, message }), ..fault });
+        let kind =
+            DataFaultKind::ViolatesCondition(format!("{} <= {upper}", expression_text(cause, &plan.variables, true)));
+        let fault = DataFault::new(
+            read.at,
+            origin.file as usize,
+            origin.position,
+            self.blame_value(cause, origin, false),
+            kind,
+        );
+        self.add_fault(DataFault { failure: Some(FailurePoint { at: read.at, message }), ..fault });
     }
 }

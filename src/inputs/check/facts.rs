@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use crate::data::{DataPosition, Fault, FaultKind, NamelistEvent, NamelistVariable, Scanned};
+use crate::data::{DataPosition, NamelistEvent, NamelistVariable, Scanned, ValueFault, ValueFaultKind};
 use crate::expression::DataType;
 use crate::plan::{Caught, FailurePoint, PlanSite, Step};
 
@@ -22,34 +22,34 @@ pub struct DataPath {
 #[derive(Clone, PartialEq, Debug)]
 pub struct DataFault {
     /// The index of the data file in the list of files being checked.
-    pub data: usize,
+    pub data_file: usize,
     /// The position of the fault.
-    pub place: DataPosition,
+    pub position: DataPosition,
     /// The text at the position of the fault.
-    pub found: String,
+    pub text: String,
     /// The kind of fault.
-    pub kind: FactKind,
+    pub kind: DataFaultKind,
     /// The location of the READ statement that encounters the fault.
-    pub read: PlanSite,
+    pub read_site: PlanSite,
     /// The failure that the fault causes in the program, if any.
     pub failure: Option<FailurePoint>,
     /// The program's reaction to the failed READ.
-    pub catches: Catches,
+    pub reaction: ErrorReaction,
     /// Whether the fault depends on an unknown value.
     pub is_approximate: bool,
 }
 
 impl DataFault {
     /// Creates a certain fault that causes no failure.
-    pub(super) fn new(read: PlanSite, data: usize, position: DataPosition, text: String, kind: FactKind) -> Self {
+    pub(super) fn new(read: PlanSite, data: usize, position: DataPosition, text: String, kind: DataFaultKind) -> Self {
         DataFault {
-            data,
-            place: position,
-            found: text,
+            data_file: data,
+            position,
+            text,
             kind,
-            read,
+            read_site: read,
             failure: None,
-            catches: Catches::Not,
+            reaction: ErrorReaction::Fails,
             is_approximate: false,
         }
     }
@@ -57,53 +57,53 @@ impl DataFault {
     /// Records that the fault makes the READ fail. `handler` is the program's reaction, such as its `ERR=` branch.
     pub(super) fn handled_by(self, handler: Option<&Caught>) -> Self {
         let failure = match handler {
-            None => Some(FailurePoint { at: self.read, message: String::new() }),
+            None => Some(FailurePoint { at: self.read_site, message: String::new() }),
             Some(Caught::Fails(failure)) => Some(failure.clone()),
             Some(Caught::Steps(_) | Caught::Perhaps(_)) => None,
         };
-        DataFault { failure, catches: Catches::new(handler), ..self }
+        DataFault { failure, reaction: ErrorReaction::new(handler), ..self }
     }
 }
 
 /// The reaction of a program to a failed READ.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Catches {
+pub enum ErrorReaction {
     /// The program fails.
-    Not,
+    Fails,
     /// The program continues.
-    GoesOn,
+    Continues,
     /// The program ends without a failure.
     Ends,
     /// The program may fail or continue.
-    Perhaps,
+    MayFail,
 }
 
-impl Catches {
+impl ErrorReaction {
     /// Classifies a program's handler for a failed READ, such as its `ERR=` branch.
     pub(super) fn new(handler: Option<&Caught>) -> Self {
         match handler {
-            Some(Caught::Perhaps(_)) => Catches::Perhaps,
+            Some(Caught::Perhaps(_)) => ErrorReaction::MayFail,
             Some(Caught::Steps(steps)) => match steps.last() {
-                Some(Step::Exit(condition, 0)) if condition.is_logical(true) => Catches::Ends,
-                _ => Catches::GoesOn,
+                Some(Step::Exit(condition, 0)) if condition.is_logical(true) => ErrorReaction::Ends,
+                _ => ErrorReaction::Continues,
             },
-            Some(Caught::Fails(_)) | None => Catches::Not,
+            Some(Caught::Fails(_)) | None => ErrorReaction::Fails,
         }
     }
 }
 
 /// A kind of fault in data.
 #[derive(Clone, PartialEq, Debug)]
-pub enum FactKind {
+pub enum DataFaultKind {
     /// I001: the text is not a valid value for the variable's type. Holds the variable's name and type.
-    NotAValue(String, Option<DataType>),
+    InvalidValue(String, Option<DataType>),
     /// I002: a condition on a variable does not hold.
-    Breaks(String),
+    ViolatesCondition(String),
     /// I003: the data ends before a variable or namelist group that the program reads. Holds a description of that
     /// item, and the line at which the READ starts.
     EndsEarly(String, u32),
     /// I004: data remains unread.
-    LeftOver,
+    UnreadData,
     /// I005: a name is not in the namelist group. Holds the group's name and the most similar valid name.
     UnknownName(String, Option<String>),
     /// I006: a subscript or a list of values does not fit a variable. Holds the variable's name, and whether the fault
@@ -113,40 +113,44 @@ pub enum FactKind {
     Overflows(String, Option<DataType>, bool),
 }
 
-impl FactKind {
+impl DataFaultKind {
     /// Returns the variable or namelist group that the fault concerns, if the fault names one.
     pub(crate) fn subject(&self) -> Option<&str> {
         match self {
-            FactKind::NotAValue(name, _)
-            | FactKind::UnknownName(name, _)
-            | FactKind::Subscript(name, _)
-            | FactKind::Overflows(name, ..) => Some(name),
-            FactKind::Breaks(_) | FactKind::EndsEarly(..) | FactKind::LeftOver => None,
+            DataFaultKind::InvalidValue(name, _)
+            | DataFaultKind::UnknownName(name, _)
+            | DataFaultKind::Subscript(name, _)
+            | DataFaultKind::Overflows(name, ..) => Some(name),
+            DataFaultKind::ViolatesCondition(_) | DataFaultKind::EndsEarly(..) | DataFaultKind::UnreadData => None,
         }
     }
 
     /// Classifies an invalid value for the variable `name`.
-    pub(super) fn of_value(fault: &Fault, name: String, data_type: DataType) -> Self {
+    pub(super) fn from_value_fault(fault: &ValueFault, name: String, data_type: DataType) -> Self {
         match fault.kind {
-            FaultKind::Overflow => FactKind::Overflows(name, Some(data_type), true),
-            FaultKind::Malformed | FaultKind::Repeat | FaultKind::RepeatedType(_) => {
-                FactKind::NotAValue(name, Some(data_type))
-            }
+            ValueFaultKind::Overflow => DataFaultKind::Overflows(name, Some(data_type), true),
+            ValueFaultKind::Malformed
+            | ValueFaultKind::InvalidRepeatCount
+            | ValueFaultKind::RepeatedTypeMismatch(_) => DataFaultKind::InvalidValue(name, Some(data_type)),
         }
     }
 
     /// Converts an event of the namelist reader to a fault, with the fault's position and text. Returns `None` if the
     /// event does not make the READ fail.
-    pub fn of_event(
+    pub fn from_event(
         event: &NamelistEvent,
         group: &str,
         variables: &[NamelistVariable],
-    ) -> Option<(DataPosition, String, FactKind)> {
+    ) -> Option<(DataPosition, String, DataFaultKind)> {
         let name = |index: usize| variables[index].name.clone();
         let (position, text, kind) = match event {
-            NamelistEvent::Value(element, Scanned::Bad(fault)) => {
-                let kind = FactKind::of_value(fault, name(element.variable), variables[element.variable].data_type);
-                (&fault.place, &fault.text, kind)
+            NamelistEvent::Value(element, Scanned::Invalid(fault)) => {
+                let kind = DataFaultKind::from_value_fault(
+                    fault,
+                    name(element.variable),
+                    variables[element.variable].data_type,
+                );
+                (&fault.position, &fault.text, kind)
             }
             NamelistEvent::Value(..) | NamelistEvent::Ignored(..) => return None,
             NamelistEvent::UnknownName(position, text) => {
@@ -154,13 +158,17 @@ impl FactKind {
                     .iter()
                     .flat_map(|variable| [variable.name.as_str(), variable.name.split('%').next().unwrap_or_default()]);
                 let nearest = nearest_name(text, &mut names).map(str::to_owned);
-                (position, text, FactKind::UnknownName(group.to_owned(), nearest))
+                (position, text, DataFaultKind::UnknownName(group.to_owned(), nearest))
             }
             NamelistEvent::Subscript(index, position, text) => {
-                (position, text, FactKind::Subscript(name(*index), false))
+                (position, text, DataFaultKind::Subscript(name(*index), false))
             }
-            NamelistEvent::TooMany(index, position, text) => (position, text, FactKind::Subscript(name(*index), true)),
-            NamelistEvent::Malformed(position, text) => (position, text, FactKind::NotAValue(String::new(), None)),
+            NamelistEvent::TooManyValues(index, position, text) => {
+                (position, text, DataFaultKind::Subscript(name(*index), true))
+            }
+            NamelistEvent::Malformed(position, text) => {
+                (position, text, DataFaultKind::InvalidValue(String::new(), None))
+            }
         };
         Some((*position, text.clone(), kind))
     }

@@ -1,4 +1,4 @@
-//! Validates data files against a reading plan. [`check`] finds the faults, and [`findings()`] reports them.
+//! Validates data files against a reading plan. [`check_data_files`] finds the faults, and [`findings()`] reports them.
 
 mod checker;
 mod conditions;
@@ -7,9 +7,9 @@ mod findings;
 mod named;
 mod read;
 
-pub use checker::{CheckedData, check};
-pub(super) use facts::{Catches, nearest_name};
-pub use facts::{DataFault, DataPath, FactKind};
+pub use checker::{CheckedData, check_data_files};
+pub use facts::{DataFault, DataFaultKind, DataPath};
+pub(super) use facts::{ErrorReaction, nearest_name};
 pub use findings::findings;
 pub(super) use findings::{fault_message, stop_text};
-pub use named::{data_path, files, split};
+pub use named::{data_path, named_files, split_argument};

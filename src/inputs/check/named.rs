@@ -10,14 +10,14 @@ use crate::plan::Plan;
 pub(super) type NamedFile<'p> = (usize, &'p str, &'p str);
 
 /// Returns the input files of a reading plan.
-pub fn files(plan: &Plan) -> Vec<NamedFile<'_>> {
+pub fn named_files(plan: &Plan) -> Vec<NamedFile<'_>> {
     let files = plan.files.iter().enumerate();
     files.map(|(index, file)| (index, file.unit.as_str(), file.name.as_deref().unwrap_or(""))).collect()
 }
 
 /// Splits a command-line argument `NAME=FILE` into the unit or file name that the program uses, and a path. The name is
 /// `None` for a plain `FILE`.
-pub fn split(typed: &str) -> (Option<&str>, &str) {
+pub fn split_argument(typed: &str) -> (Option<&str>, &str) {
     match typed.split_once('=').filter(|(name, _)| !name.contains('/')) {
         Some((name, path)) => (Some(name), path),
         None => (None, typed),
@@ -28,7 +28,7 @@ pub fn split(typed: &str) -> (Option<&str>, &str) {
 /// candidates to that unit or file name. The result is the candidate with the same file name as `path`, or else the
 /// only candidate.
 pub fn data_path(plan: &Plan, name: Option<&str>, path: PathBuf) -> Option<DataPath> {
-    let files = files(plan);
+    let files = named_files(plan);
     let is_named = |file: &&NamedFile<'_>| match name {
         Some(name) => file.1 == name || file.2 == name || plan.files[file.0].expression.as_deref() == Some(name),
         None => true,

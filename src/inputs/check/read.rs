@@ -2,15 +2,15 @@
 
 use std::rc::Rc;
 
-use super::checker::{Checker, GROUP_BITS, Go};
-use super::facts::{Catches, DataFault, FactKind};
-use crate::code::variable_of;
+use super::checker::{Checker, Continuation, GROUP_BITS};
+use super::facts::{DataFault, DataFaultKind, ErrorReaction};
+use crate::code::base_variable;
 use crate::data::{
-    DataPosition, Fails, Fault, Field, FormatSpecification, FormatSteps, GroupEnd, GroupRead, NamelistElement,
-    NamelistEvent, NamelistVariable, Scanned, read_group,
+    DataPosition, Field, FormatSpecification, FormatSteps, GroupEnd, GroupRead, IoCondition, NamelistElement,
+    NamelistEvent, NamelistVariable, Scanned, ValueFault, read_group,
 };
 use crate::evaluate::{Cell, ReadOrigin, trip_count};
-use crate::expression::{DataExpression, DataType, DataVariableId, Value, text};
+use crate::expression::{DataExpression, DataType, DataVariableId, Value, expression_text};
 use crate::plan::*;
 
 /// The target of an input item: its variable, its element index if known, and its type.
@@ -18,65 +18,73 @@ type ReadTarget = (Option<DataVariableId>, Option<usize>, DataType);
 
 impl<'p> Checker<'p, '_> {
     /// Executes a READ.
-    pub(super) fn read(&mut self, read: &'p ReadStep) -> Go {
-        self.order += 1;
+    pub(super) fn execute_read(&mut self, read: &'p ReadStep) -> Continuation {
+        self.sequence_number += 1;
         if let PlannedForm::Other(_) = &read.form {
-            self.lose(read.file);
+            self.forget_position(read.file);
             self.forget_items(read);
             // It is unknown whether the end of the file was reached.
-            return if read.end.is_none() && read.error.is_none() { self.steps(&read.then) } else { Go::Abort };
+            return if read.end.is_none() && read.error.is_none() {
+                self.execute_steps(&read.then)
+            } else {
+                Continuation::AbortSequence
+            };
         }
-        let Some((_, file)) = &mut self.files[read.file] else { return Go::Abort };
-        if file.is_lost || file.is_ended {
-            return Go::Abort;
+        let Some((_, file)) = &mut self.files[read.file] else { return Continuation::AbortSequence };
+        if file.is_position_unknown || file.has_reached_end {
+            return Continuation::AbortSequence;
         }
-        (file.is_used, file.was_read, file.is_after_record) = (true, true, false);
-        let first_line = file.cursor.place().line;
+        (file.is_used, file.was_ever_read, file.is_after_record) = (true, true, false);
+        let first_line = file.cursor.position().line;
         let ended = match &read.form {
-            PlannedForm::Namelist(group, variables) => self.namelist(read, group, variables),
-            PlannedForm::List | PlannedForm::Format(_) | PlannedForm::Other(_) => self.items(read),
+            PlannedForm::Namelist(group, variables) => self.read_namelist(read, group, variables),
+            PlannedForm::List | PlannedForm::Format(_) | PlannedForm::Other(_) => self.read_items(read),
         };
         match ended {
-            Ended::Read => {
+            ReadOutcome::Completed => {
                 if let (PlannedForm::List | PlannedForm::Format(_), Some((_, file))) =
                     (&read.form, &mut self.files[read.file])
                 {
                     file.is_after_record = true;
                 }
-                self.needs(read);
-                self.steps(&read.then)
+                self.check_conditions(read);
+                self.execute_steps(&read.then)
             }
-            Ended::End => self.at_end(read, first_line),
-            Ended::Failed => match &read.error {
-                Some(Caught::Steps(steps) | Caught::Perhaps(steps)) => self.steps(steps),
-                Some(Caught::Fails(_)) | None => Go::Abort,
+            ReadOutcome::EndOfFile => self.handle_end_of_file(read, first_line),
+            ReadOutcome::Failed => match &read.error {
+                Some(Caught::Steps(steps) | Caught::Perhaps(steps)) => self.execute_steps(steps),
+                Some(Caught::Fails(_)) | None => Continuation::AbortSequence,
             },
-            Ended::Unknown => Go::Abort,
+            ReadOutcome::Unknown => Continuation::AbortSequence,
         }
     }
 
-    fn at_end(&mut self, read: &'p ReadStep, first_line: u32) -> Go {
-        let expected_item = self.wanted(read);
-        let Some((data, file)) = &mut self.files[read.file] else { return Go::Abort };
-        let (data, position) = (*data, file.cursor.place());
+    fn handle_end_of_file(&mut self, read: &'p ReadStep, first_line: u32) -> Continuation {
+        let expected_item = self.describe_expected(read);
+        let Some((data, file)) = &mut self.files[read.file] else { return Continuation::AbortSequence };
+        let (data, position) = (*data, file.cursor.position());
         if let Some(Caught::Steps(steps) | Caught::Perhaps(steps)) = &read.end {
-            file.is_ended = true;
-            return self.steps(steps);
+            file.has_reached_end = true;
+            return self.execute_steps(steps);
         }
-        file.is_lost = true;
+        file.is_position_unknown = true;
         let fault =
-            DataFault::new(read.at, data, position, String::new(), FactKind::EndsEarly(expected_item, first_line));
-        self.add(fault.handled_by(read.end.as_ref()));
-        Go::Abort
+            DataFault::new(read.at, data, position, String::new(), DataFaultKind::EndsEarly(expected_item, first_line));
+        self.add_fault(fault.handled_by(read.end.as_ref()));
+        Continuation::AbortSequence
     }
 
     /// Describes the first thing that a READ expects, for a message: `'nx'`, `the namelist group 'grid'` or `a record`.
-    fn wanted(&self, read: &ReadStep) -> String {
+    fn describe_expected(&self, read: &ReadStep) -> String {
         match (&read.form, read.items.first()) {
             (PlannedForm::Namelist(group, _), _) => format!("the namelist group '{group}'"),
-            (_, Some(PlanItem::Value(reference, _))) => format!("'{}'", text(reference, &self.plan.variables, true)),
+            (_, Some(PlanItem::Value(reference, _))) => {
+                format!("'{}'", expression_text(reference, &self.plan.variables, true))
+            }
             (_, Some(PlanItem::Loop(.., items))) => match items.first() {
-                Some(PlanItem::Value(reference, _)) => format!("'{}'", text(reference, &self.plan.variables, true)),
+                Some(PlanItem::Value(reference, _)) => {
+                    format!("'{}'", expression_text(reference, &self.plan.variables, true))
+                }
                 _ => "a value".to_owned(),
             },
             _ => "a record".to_owned(),
@@ -84,99 +92,110 @@ impl<'p> Checker<'p, '_> {
     }
 
     /// Reads the items of a READ.
-    fn items(&mut self, read: &'p ReadStep) -> Ended {
+    fn read_items(&mut self, read: &'p ReadStep) -> ReadOutcome {
         if let PlannedForm::Format(format) = &read.form {
             if !self.formats.contains_key(format.as_str()) {
-                let Some(parsed) = FormatSpecification::parse(format) else { return Ended::Unknown };
+                let Some(parsed) = FormatSpecification::parse(format) else { return ReadOutcome::Unknown };
                 self.formats.insert(format, Rc::new(FormatSteps::new(&parsed)));
             }
             self.format = self.formats.get(format.as_str()).cloned();
         }
-        let Some((_, file)) = &mut self.files[read.file] else { return Ended::Unknown };
+        let Some((_, file)) = &mut self.files[read.file] else { return ReadOutcome::Unknown };
         let comma = read.decimal_comma.unwrap_or(file.decimal_comma);
         match &read.form {
-            PlannedForm::Format(_) => file.formatted.restart(comma, file.blank_zero),
-            PlannedForm::List | PlannedForm::Namelist(..) | PlannedForm::Other(_) => file.list.restart(comma),
+            PlannedForm::Format(_) => file.formatted_reader.restart(comma, file.blank_zero),
+            PlannedForm::List | PlannedForm::Namelist(..) | PlannedForm::Other(_) => file.list_reader.restart(comma),
         }
         for item in &read.items {
-            match self.item(read, item) {
-                Ended::Read => {}
+            match self.read_item(read, item) {
+                ReadOutcome::Completed => {}
                 outcome => return outcome,
             }
         }
-        let Some((_, file)) = &mut self.files[read.file] else { return Ended::Unknown };
+        let Some((_, file)) = &mut self.files[read.file] else { return ReadOutcome::Unknown };
         let has_record = match &read.form {
             PlannedForm::Format(_) => match &self.format {
-                Some(steps) => file.formatted.finish(&mut file.cursor, steps),
+                Some(steps) => file.formatted_reader.finish(&mut file.cursor, steps),
                 None => false,
             },
-            PlannedForm::List | PlannedForm::Namelist(..) | PlannedForm::Other(_) => file.list.finish(&mut file.cursor),
+            PlannedForm::List | PlannedForm::Namelist(..) | PlannedForm::Other(_) => {
+                file.list_reader.finish(&mut file.cursor)
+            }
         };
-        if has_record { Ended::Read } else { Ended::End }
+        if has_record { ReadOutcome::Completed } else { ReadOutcome::EndOfFile }
     }
 
-    fn item(&mut self, read: &'p ReadStep, item: &'p PlanItem) -> Ended {
+    fn read_item(&mut self, read: &'p ReadStep, item: &'p PlanItem) -> ReadOutcome {
         match item {
             PlanItem::Value(reference, data_type) => {
                 self.check_capacity(read, reference);
-                let variable = variable_of(reference);
+                let variable = base_variable(reference);
                 let declared = variable.map(|variable| &self.plan.variables[variable.index()]);
                 let is_opaque = declared.is_none_or(|declaration| declaration.is_opaque);
                 let is_scalar = declared.is_some_and(|declaration| declaration.bounds.is_empty());
                 match reference {
                     DataExpression::Variable(_) if is_scalar => {
-                        return self.value(read, (variable.filter(|_| !is_opaque), Some(0), *data_type), reference);
+                        return self.read_value(
+                            read,
+                            (variable.filter(|_| !is_opaque), Some(0), *data_type),
+                            reference,
+                        );
                     }
                     DataExpression::Element(array, subscripts) => {
-                        let number = self.evaluator(false).element_of(*array, subscripts);
-                        return self.value(read, (variable.filter(|_| !is_opaque), number, *data_type), reference);
+                        let number = self.evaluator(false).element_index(*array, subscripts);
+                        return self.read_value(read, (variable.filter(|_| !is_opaque), number, *data_type), reference);
                     }
                     DataExpression::Substring(..) => {
-                        variable.iter().for_each(|variable| self.cells.forget(*variable));
-                        return self.value(read, (None, None, *data_type), reference);
+                        variable.iter().for_each(|variable| self.store.forget(*variable));
+                        return self.read_value(read, (None, None, *data_type), reference);
                     }
                     _ => {}
                 }
-                let Some(numbers) = self.evaluator(false).element_numbers(reference) else {
-                    return Ended::Unknown;
+                let Some(numbers) = self.evaluator(false).element_indices(reference) else {
+                    return ReadOutcome::Unknown;
                 };
                 for number in numbers {
-                    match self.value(read, (variable.filter(|_| !is_opaque), Some(number), *data_type), reference) {
-                        Ended::Read => {}
+                    match self.read_value(read, (variable.filter(|_| !is_opaque), Some(number), *data_type), reference)
+                    {
+                        ReadOutcome::Completed => {}
                         outcome => return outcome,
                     }
                 }
-                Ended::Read
+                ReadOutcome::Completed
             }
             PlanItem::Loop(variable, lower, limit, step, items) => {
                 let evaluator = self.evaluator(false);
-                let bounds = (evaluator.integer(lower), evaluator.integer(limit), evaluator.integer(step));
-                let (Some(lower), Some(upper), Some(step)) = bounds else { return Ended::Unknown };
-                let Some(count) = trip_count(lower, upper, step) else { return Ended::Unknown };
+                let bounds = (
+                    evaluator.evaluate_integer(lower),
+                    evaluator.evaluate_integer(limit),
+                    evaluator.evaluate_integer(step),
+                );
+                let (Some(lower), Some(upper), Some(step)) = bounds else { return ReadOutcome::Unknown };
+                let Some(count) = trip_count(lower, upper, step) else { return ReadOutcome::Unknown };
                 for round in 0..count {
-                    if let Some(cell) = self.cells.cell_mut(*variable, 0) {
+                    if let Some(cell) = self.store.cell_mut(*variable, 0) {
                         cell.value = Some(Value::Integer(lower + round * step));
-                        cell.is_broken = false;
+                        cell.violated_condition = false;
                     }
                     for item in items {
-                        self.limits.push((*variable, limit));
-                        let ended = self.item(read, item);
-                        self.limits.pop();
-                        if ended != Ended::Read {
+                        self.loop_limits.push((*variable, limit));
+                        let ended = self.read_item(read, item);
+                        self.loop_limits.pop();
+                        if ended != ReadOutcome::Completed {
                             return ended;
                         }
                     }
                 }
-                if let Some(cell) = self.cells.cell_mut(*variable, 0) {
+                if let Some(cell) = self.store.cell_mut(*variable, 0) {
                     cell.value = Some(Value::Integer(lower + count * step));
                 }
-                Ended::Read
+                ReadOutcome::Completed
             }
-            PlanItem::Unknown(_) => Ended::Unknown,
+            PlanItem::Unknown(_) => ReadOutcome::Unknown,
         }
     }
 
-    fn value(&mut self, read: &'p ReadStep, target: ReadTarget, reference: &DataExpression) -> Ended {
+    fn read_value(&mut self, read: &'p ReadStep, target: ReadTarget, reference: &DataExpression) -> ReadOutcome {
         let (variable, number, data_type) = target;
         // A format treats the two parts of a complex number as separate items.
         let (part, count) = match (&read.form, data_type) {
@@ -184,33 +203,33 @@ impl<'p> Checker<'p, '_> {
             _ => (data_type, 1),
         };
         for _ in 0..count {
-            let Some((data, file)) = &mut self.files[read.file] else { return Ended::Unknown };
+            let Some((data, file)) = &mut self.files[read.file] else { return ReadOutcome::Unknown };
             let data = *data;
             let scanned = match &read.form {
                 PlannedForm::Format(_) => match &self.format {
-                    Some(steps) => file.formatted.item(&mut file.cursor, steps, part),
-                    None => return Ended::Unknown,
+                    Some(steps) => file.formatted_reader.read_item(&mut file.cursor, steps, part),
+                    None => return ReadOutcome::Unknown,
                 },
                 PlannedForm::List | PlannedForm::Namelist(..) | PlannedForm::Other(_) => {
-                    file.list.item(&mut file.cursor, part)
+                    file.list_reader.read_item(&mut file.cursor, part)
                 }
             };
             match scanned {
-                Scanned::End => return Ended::End,
-                Scanned::Bad(fault) => {
-                    if self.bad(read, data, fault, target, reference) {
-                        return Ended::Failed;
+                Scanned::EndOfFile => return ReadOutcome::EndOfFile,
+                Scanned::Invalid(fault) => {
+                    if self.report_invalid_value(read, data, fault, target, reference) {
+                        return ReadOutcome::Failed;
                     }
                 }
-                scanned if count == 1 => self.store(read, data, variable, number, scanned, data_type),
-                _ => self.store(read, data, variable, number, Scanned::Value(unknown_field()), data_type),
+                scanned if count == 1 => self.store_value(read, data, variable, number, scanned, data_type),
+                _ => self.store_value(read, data, variable, number, Scanned::Value(unknown_field()), data_type),
             }
         }
-        Ended::Read
+        ReadOutcome::Completed
     }
 
     /// Stores an input value in the variable or array element that the READ names.
-    fn store(
+    fn store_value(
         &mut self,
         read: &ReadStep,
         data: usize,
@@ -219,95 +238,99 @@ impl<'p> Checker<'p, '_> {
         scanned: Scanned,
         data_type: DataType,
     ) {
-        let Scanned::Value(Field { value, place: position, loss }) = scanned else { return };
-        self.order += 1;
+        let Scanned::Value(Field { value, position, loss }) = scanned else { return };
+        self.sequence_number += 1;
         if loss.is_some() {
             let name = variable.map_or(String::new(), |variable| self.plan.variables[variable.index()].name.clone());
-            let kind = FactKind::Overflows(name, Some(data_type), false);
+            let kind = DataFaultKind::Overflows(name, Some(data_type), false);
             let value_text = value.as_ref().map_or(String::new(), ToString::to_string);
-            self.add(DataFault::new(read.at, data, position, value_text, kind));
+            self.add_fault(DataFault::new(read.at, data, position, value_text, kind));
         }
-        let origin = ReadOrigin { order: self.order, file: data as u32, place: position };
+        let origin = ReadOrigin { sequence_number: self.sequence_number, file: data as u32, position };
         if let Some(variable) = variable {
-            self.cells.set(variable, number, Cell { value, origin: Some(origin), is_broken: false });
+            self.store.set(variable, number, Cell { value, origin: Some(origin), violated_condition: false });
         }
     }
 
     /// Reports a bad value. Returns true if the program handles the error and continues.
-    fn bad(
+    fn report_invalid_value(
         &mut self,
         read: &'p ReadStep,
         data: usize,
-        fault: Fault,
+        fault: ValueFault,
         target: ReadTarget,
         reference: &DataExpression,
     ) -> bool {
         let (variable, number, data_type) = target;
-        let name = text(reference, &self.plan.variables, true);
-        let is_caught = Catches::new(read.error.as_ref()) != Catches::Not;
-        let kind = FactKind::of_value(&fault, name, data_type);
-        self.order += 1;
-        self.add(DataFault::new(read.at, data, fault.place, fault.text, kind).handled_by(read.error.as_ref()));
+        let name = expression_text(reference, &self.plan.variables, true);
+        let is_caught = ErrorReaction::new(read.error.as_ref()) != ErrorReaction::Fails;
+        let kind = DataFaultKind::from_value_fault(&fault, name, data_type);
+        self.sequence_number += 1;
+        self.add_fault(DataFault::new(read.at, data, fault.position, fault.text, kind).handled_by(read.error.as_ref()));
         if let Some(variable) = variable {
-            self.cells.set(variable, number, Cell::default());
+            self.store.set(variable, number, Cell::default());
         }
         let Some((_, file)) = &mut self.files[read.file] else { return is_caught };
         match (&read.form, is_caught) {
-            (PlannedForm::Format(_), true) => file.formatted.abandon(&mut file.cursor),
+            (PlannedForm::Format(_), true) => file.formatted_reader.abandon(&mut file.cursor),
             (PlannedForm::Format(_), false) => {}
-            (_, true) => file.list.abandon(&mut file.cursor),
-            (_, false) => file.list.recover(&mut file.cursor),
+            (_, true) => file.list_reader.abandon(&mut file.cursor),
+            (_, false) => file.list_reader.recover(&mut file.cursor),
         }
         is_caught
     }
 
-    fn namelist(&mut self, read: &'p ReadStep, group: &str, variables: &'p [PlanGroupVariable]) -> Ended {
+    fn read_namelist(&mut self, read: &'p ReadStep, group: &str, variables: &'p [PlanGroupVariable]) -> ReadOutcome {
         let descriptions: Option<Vec<NamelistVariable>> =
-            variables.iter().map(|member| self.described(member)).collect();
-        let Some(descriptions) = descriptions else { return Ended::Unknown };
-        let Some((data, file)) = &mut self.files[read.file] else { return Ended::Unknown };
+            variables.iter().map(|member| self.namelist_variable(member)).collect();
+        let Some(descriptions) = descriptions else { return ReadOutcome::Unknown };
+        let Some((data, file)) = &mut self.files[read.file] else { return ReadOutcome::Unknown };
         let data = *data;
         let comma = read.decimal_comma.unwrap_or(file.decimal_comma);
         let mut events = Vec::new();
         let on_event = &mut |event| events.push(event);
-        let GroupRead { end, fails: failure } = read_group(&mut file.cursor, group, &descriptions, comma, on_event);
-        let handler = if failure == Some(Fails::End) { &read.end } else { &read.error };
+        let GroupRead { end, io_condition: failure } =
+            read_group(&mut file.cursor, group, &descriptions, comma, on_event);
+        let handler = if failure == Some(IoCondition::EndOfFile) { &read.end } else { &read.error };
         let is_caught = matches!(handler, Some(Caught::Steps(_) | Caught::Perhaps(_)));
-        let base = self.order;
+        let base = self.sequence_number;
         for event in events {
-            if let Some((position, text, kind)) = FactKind::of_event(&event, group, &descriptions) {
-                self.add(DataFault::new(read.at, data, position, text, kind).handled_by(handler.as_ref()));
+            if let Some((position, text, kind)) = DataFaultKind::from_event(&event, group, &descriptions) {
+                self.add_fault(DataFault::new(read.at, data, position, text, kind).handled_by(handler.as_ref()));
             }
-            let NamelistEvent::Value(NamelistElement { variable: index, number, substring }, mut scanned) = event
+            let NamelistEvent::Value(
+                NamelistElement { variable: index, element_index: number, substring },
+                mut scanned,
+            ) = event
             else {
                 continue;
             };
             let variable = variables[index].variable;
-            if let Scanned::Bad(_) = scanned {
-                self.cells.set(variable, number, Cell::default());
+            if let Scanned::Invalid(_) = scanned {
+                self.store.set(variable, number, Cell::default());
                 continue;
             }
             let is_opaque = self.plan.variables[variable.index()].is_opaque;
             let variable = Some(variable).filter(|_| !is_opaque);
             // Values of a group count as read in the order in which the group declares its variables.
-            self.order = base + ((index as u64) << GROUP_BITS) + number.unwrap_or(0) as u64;
+            self.sequence_number = base + ((index as u64) << GROUP_BITS) + number.unwrap_or(0) as u64;
             if let (Some(part), Scanned::Value(field)) = (substring, &mut scanned) {
-                let old = variable.zip(number).and_then(|(variable, number)| self.cells.element(variable, number));
+                let old = variable.zip(number).and_then(|(variable, number)| self.store.element(variable, number));
                 let old = old.and_then(|cell| cell.value.as_ref());
-                field.value = with_part(old, descriptions[index].data_type, part, field.value.as_ref());
+                field.value = with_substring(old, descriptions[index].data_type, part, field.value.as_ref());
             }
-            self.store(read, data, variable, number, scanned, descriptions[index].data_type);
+            self.store_value(read, data, variable, number, scanned, descriptions[index].data_type);
         }
-        self.order = base + ((variables.len() as u64 + 1) << GROUP_BITS);
+        self.sequence_number = base + ((variables.len() as u64 + 1) << GROUP_BITS);
         match end {
-            _ if failure == Some(Fails::End) && is_caught => Ended::End,
-            _ if failure == Some(Fails::Error) && is_caught => Ended::Failed,
-            GroupEnd::Complete => Ended::Read,
-            GroupEnd::Missing | GroupEnd::Open => Ended::End,
+            _ if failure == Some(IoCondition::EndOfFile) && is_caught => ReadOutcome::EndOfFile,
+            _ if failure == Some(IoCondition::Error) && is_caught => ReadOutcome::Failed,
+            GroupEnd::Complete => ReadOutcome::Completed,
+            GroupEnd::Missing | GroupEnd::Unclosed => ReadOutcome::EndOfFile,
         }
     }
 
-    fn described(&self, member: &PlanGroupVariable) -> Option<NamelistVariable> {
+    fn namelist_variable(&self, member: &PlanGroupVariable) -> Option<NamelistVariable> {
         let variable = &self.plan.variables[member.variable.index()];
         let bounds = variable.bounds.iter().map(|bounds| bounds[0].zip(bounds[1])).collect();
         let (name, dimensions) = (member.name.clone(), member.dimensions.clone());
@@ -317,11 +340,11 @@ impl<'p> Checker<'p, '_> {
 
 /// The outcome of a READ.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Ended {
+enum ReadOutcome {
     /// The READ completed. Any invalid values have been reported.
-    Read,
+    Completed,
     /// The READ reached the end of the file.
-    End,
+    EndOfFile,
     /// The READ encountered an invalid value, and the program handles the error.
     Failed,
     /// The amount of data that the READ consumes is unknown.
@@ -329,12 +352,12 @@ enum Ended {
 }
 
 fn unknown_field() -> Field {
-    Field { value: None, place: DataPosition { line: 1, column: 1 }, loss: None }
+    Field { value: None, position: DataPosition { line: 1, column: 1 }, loss: None }
 }
 
 /// Replaces the characters `first` to `last` of a string with `part`. Returns `None` unless both the string and `part`
 /// are known.
-fn with_part(
+fn with_substring(
     old: Option<&Value>,
     data_type: DataType,
     (first, last): (usize, usize),
@@ -349,5 +372,5 @@ fn with_part(
     text.resize(length as usize, b' ');
     part.resize((last + 1).checked_sub(first)?, b' ');
     text.get_mut(first.checked_sub(1)?..last)?.copy_from_slice(&part);
-    Some(Value::text(&text))
+    Some(Value::from_text(&text))
 }

@@ -9,16 +9,16 @@ pub(crate) fn defined_variables(read: &ReadStatement) -> Vec<DataVariableId> {
     if let ReadForm::Namelist(_, variables) = &read.form {
         definitions.extend(variables.iter().map(|member| member.variable));
     }
-    read.items.iter().for_each(|item| add(item, &mut definitions));
+    read.items.iter().for_each(|item| add_item_variables(item, &mut definitions));
     definitions
 }
 
-fn add(item: &InputItem, definitions: &mut Vec<DataVariableId>) {
+fn add_item_variables(item: &InputItem, definitions: &mut Vec<DataVariableId>) {
     match item {
-        InputItem::Reference(reference, _) => definitions.extend(variable_of(reference)),
+        InputItem::Reference(reference, _) => definitions.extend(base_variable(reference)),
         InputItem::Loop { variable, items, .. } => {
             definitions.push(*variable);
-            items.iter().for_each(|item| add(item, definitions));
+            items.iter().for_each(|item| add_item_variables(item, definitions));
         }
         InputItem::Unknown(_) => {}
     }
@@ -27,7 +27,7 @@ fn add(item: &InputItem, definitions: &mut Vec<DataVariableId>) {
 /// Returns the variables that a node may change.
 pub(crate) fn changed_variables(kind: &NodeKind) -> Vec<DataVariableId> {
     match kind {
-        NodeKind::Assign(target, ..) => variable_of(target).into_iter().collect(),
+        NodeKind::Assign(target, ..) => base_variable(target).into_iter().collect(),
         NodeKind::Forget(variables, _) => variables.clone(),
         NodeKind::Allocate(variable, ..) => vec![*variable],
         NodeKind::Do(do_loop) => vec![do_loop.variable],
@@ -38,12 +38,12 @@ pub(crate) fn changed_variables(kind: &NodeKind) -> Vec<DataVariableId> {
 }
 
 /// Returns the variable that a reference names: `a` for `a`, `a(i)` or `a(1:n)`.
-pub(crate) fn variable_of(reference: &DataExpression) -> Option<DataVariableId> {
+pub(crate) fn base_variable(reference: &DataExpression) -> Option<DataVariableId> {
     match reference {
         DataExpression::Variable(variable)
         | DataExpression::Element(variable, _)
         | DataExpression::Section(variable, _) => Some(*variable),
-        DataExpression::Substring(parent, ..) => variable_of(parent),
+        DataExpression::Substring(parent, ..) => base_variable(parent),
         _ => None,
     }
 }

@@ -60,7 +60,7 @@ pub struct CodeVariable {
     /// Whether the variable is non-local, so that an unknown procedure may change it.
     pub is_shared: bool,
     /// The value that the variable has when the program begins, if that is known.
-    pub initial: Option<DataExpression>,
+    pub initial_value: Option<DataExpression>,
     /// The file of the module that declares the variable, if the variable is use-associated.
     pub module_file: Option<Box<str>>,
 }
@@ -73,7 +73,7 @@ pub struct FileCode {
     /// The procedures, in source order.
     pub procedures: Vec<ProcedureCode>,
     /// The separate module procedures that this file declares and submodules define, as pairs of module and name.
-    pub separate: Vec<(String, String)>,
+    pub separate_procedures: Vec<(String, String)>,
     /// The file's modules by name.
     pub modules: FxHashMap<String, Module>,
 }
@@ -81,7 +81,7 @@ pub struct FileCode {
 impl FileCode {
     /// Finds a procedure by its scope, or by its module and its name. Returns the procedure's index, and whether the
     /// name is that of an ENTRY statement.
-    pub fn find(&self, module: Option<&str>, key: &CalleeKey) -> Option<(usize, bool)> {
+    pub fn find_procedure(&self, module: Option<&str>, key: &CalleeKey) -> Option<(usize, bool)> {
         let name = match key {
             CalleeKey::Unknown => return None,
             CalleeKey::Scope(scope) => {
@@ -104,7 +104,7 @@ impl FileCode {
 #[derive(Clone, Debug, Default)]
 pub struct Module {
     /// The values that the module's variables have when the program begins, by name.
-    pub initial: FxHashMap<String, DataExpression>,
+    pub initial_values: FxHashMap<String, DataExpression>,
     /// The module's namelist groups by name, if all their variables are known.
     pub groups: FxHashMap<String, Vec<GroupVariable>>,
     /// The variables of the module's namelist groups.
@@ -140,9 +140,9 @@ pub struct ProcedureCode {
     pub paths: Arc<[String]>,
     pub variables: Vec<CodeVariable>,
     /// The name and the layout of each COMMON block that the procedure declares.
-    pub blocks: Vec<(String, BlockLayout)>,
+    pub common_blocks: Vec<(String, BlockLayout)>,
     /// The number of dummy arguments.
-    pub dummies: usize,
+    pub dummy_count: usize,
     /// The result variable of a function, if the result is a scalar of intrinsic type.
     pub result: Option<DataVariableId>,
     /// The names of the procedure's ENTRY statements.
@@ -184,11 +184,11 @@ pub enum NodeKind {
     /// Begins a DO loop.
     Do(DoLoop),
     /// Ends an iteration of a loop. Holds the node at which the loop begins.
-    Again(CodeNodeId),
+    LoopBack(CodeNodeId),
     /// Executes a READ statement.
     Read(Box<ReadStatement>),
     /// Connects a unit to a file.
-    Open(Box<Open>),
+    Open(Box<OpenStatement>),
     /// Repositions or closes a file.
     Position(DataExpression, Positioning, CodeNodeId),
     /// Calls a procedure.
@@ -200,7 +200,7 @@ pub enum NodeKind {
     /// Ends the procedure.
     Return,
     /// Unmodelled code. Everything after it is unknown.
-    Lost,
+    Unmodelled,
 }
 
 /// A DO loop with a variable.
@@ -225,7 +225,7 @@ pub enum Positioning {
     /// The file returns to its start.
     Rewind,
     /// The file moves back by one record.
-    Back,
+    Backspace,
     /// The position becomes unknown.
     Unknown,
     /// The unit is disconnected.
@@ -247,9 +247,9 @@ pub struct ReadStatement {
     pub decimal_comma: Option<bool>,
     pub next: CodeNodeId,
     /// The node at which execution continues after an end-of-file condition, if the program handles that condition.
-    pub end: Option<CodeNodeId>,
+    pub on_end_of_file: Option<CodeNodeId>,
     /// The node at which execution continues after an invalid value, if the program handles that error.
-    pub error: Option<CodeNodeId>,
+    pub on_error: Option<CodeNodeId>,
 }
 
 /// The way in which a READ interprets its input: list-directed, formatted or namelist.
@@ -265,11 +265,11 @@ pub enum ReadForm {
     UsedNamelist(UsedGroup),
     /// A form of input that is not modelled, such as unformatted, direct-access or non-advancing input. Holds a
     /// description.
-    Other(&'static str),
+    Unmodelled(&'static str),
 }
 
 /// The input form for a namelist group whose variables are unknown.
-pub(crate) const UNKNOWN_GROUP: ReadForm = ReadForm::Other("a namelist group");
+pub(crate) const UNKNOWN_GROUP: ReadForm = ReadForm::Unmodelled("a namelist group");
 
 /// A variable of a namelist group.
 #[derive(Clone, PartialEq, Debug)]
@@ -314,7 +314,7 @@ impl InputItem {
 
 /// An OPEN statement.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Open {
+pub struct OpenStatement {
     pub unit: Option<DataExpression>,
     /// The variable that `NEWUNIT=` names, if any.
     pub new_unit: Option<DataVariableId>,
@@ -392,7 +392,7 @@ impl Callee {
 pub struct Invocation {
     pub callee: Callee,
     /// The callee's name as written in the call, unless that is the name of an intrinsic procedure.
-    pub written: String,
+    pub written_name: String,
     /// The actual arguments, by position.
     pub arguments: Vec<ActualArgument>,
     /// Whether each argument is present, by position. The second field applies to all arguments beyond that list.
@@ -400,9 +400,9 @@ pub struct Invocation {
     /// The keywords of the arguments.
     pub keywords: Vec<String>,
     /// The variables that the call may change if it is not inlined.
-    pub changes: Vec<DataVariableId>,
-    /// The variables in `changes` that the call does not pass whole, such as `a` in `call f(a(i))`.
-    pub parts: Vec<DataVariableId>,
+    pub changed_variables: Vec<DataVariableId>,
+    /// The variables in `changed_variables` that the call does not pass whole, such as `a` in `call f(a(i))`.
+    pub partly_passed_variables: Vec<DataVariableId>,
     /// The variable that is assigned the result of a function.
     pub result: Option<DataVariableId>,
     /// The string that is passed to the callee, if any. It serves as the message if the callee fails.
@@ -418,11 +418,11 @@ pub struct Invocation {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Presence {
     /// The argument is present.
-    Given,
+    Present,
     /// The argument is omitted.
     Absent,
     /// The argument is present exactly if the caller's dummy argument at this position is present.
-    As(usize),
+    SameAsDummy(usize),
     /// The argument's presence is unknown.
     Unknown,
 }
@@ -445,18 +445,18 @@ pub(crate) fn successors(kind: &NodeKind) -> SmallVec<[CodeNodeId; 3]> {
         | NodeKind::Allocate(_, _, next)
         | NodeKind::Forget(_, next)
         | NodeKind::Position(_, _, next)
-        | NodeKind::Again(next) => smallvec![*next],
+        | NodeKind::LoopBack(next) => smallvec![*next],
         NodeKind::Branch(_, then_node, else_node) => smallvec![*then_node, *else_node],
         NodeKind::Do(do_loop) => smallvec![do_loop.body, do_loop.after],
-        NodeKind::Read(read) => [Some(read.next), read.end, read.error].into_iter().flatten().collect(),
+        NodeKind::Read(read) => [Some(read.next), read.on_end_of_file, read.on_error].into_iter().flatten().collect(),
         NodeKind::Open(open) => smallvec![open.next],
         NodeKind::Call(call) => smallvec![call.next],
-        NodeKind::Fail(_) | NodeKind::Stop | NodeKind::Return | NodeKind::Lost => SmallVec::new(),
+        NodeKind::Fail(_) | NodeKind::Stop | NodeKind::Return | NodeKind::Unmodelled => SmallVec::new(),
     }
 }
 
 /// Returns the nodes that are reachable from `entry`, in topological order apart from loops.
-pub(crate) fn in_order(nodes: &[CodeNode], entry: CodeNodeId) -> Vec<CodeNodeId> {
+pub(crate) fn topological_order(nodes: &[CodeNode], entry: CodeNodeId) -> Vec<CodeNodeId> {
     let mut is_visited = vec![false; nodes.len()];
     let mut order = Vec::new();
     let mut pending = vec![(entry, false)];
@@ -474,7 +474,7 @@ pub(crate) fn in_order(nodes: &[CodeNode], entry: CodeNodeId) -> Vec<CodeNodeId>
 }
 
 /// Returns the allowed nodes from which one of the targets can be reached through allowed nodes.
-pub(crate) fn reaching(
+pub(crate) fn nodes_reaching(
     predecessors: &[Vec<CodeNodeId>],
     mut pending: Vec<CodeNodeId>,
     is_allowed: &dyn Fn(CodeNodeId) -> bool,

@@ -5,7 +5,7 @@ use crate::expression::{DataExpression, DataType, DataVariable, DataVariableId};
 
 /// Returns whether two declarations agree in type and rank, and put each array element at the same position in array
 /// element order.
-pub(crate) fn is_alike(left: &DataVariable, right: &DataVariable) -> bool {
+pub(crate) fn has_same_layout(left: &DataVariable, right: &DataVariable) -> bool {
     let are_bounds_compatible = |left_bound: Option<i64>, right_bound: Option<i64>| {
         left_bound == right_bound || left_bound.is_none() || right_bound.is_none()
     };

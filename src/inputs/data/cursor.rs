@@ -6,7 +6,7 @@
 use std::io::Read;
 
 /// The number of bytes that are read at once.
-const CHUNK: usize = 1 << 16;
+const CHUNK_BYTES: usize = 1 << 16;
 
 /// A position in a data file. Both numbers count from 1, and columns count bytes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -22,14 +22,14 @@ pub struct Cursor<'r> {
     reader: Box<dyn Read + Send + 'r>,
     window: Vec<u8>,
     /// The offset in the buffer of the next byte to consume.
-    at: usize,
+    offset: usize,
     is_exhausted: bool,
     line: u32,
     /// The offset in the buffer of the first byte of the current line. The offset is negative if that byte has been
     /// dropped.
     line_start: isize,
     /// The offset in the buffer of the first byte of the previous line, if known.
-    line_before: Option<isize>,
+    previous_line_start: Option<isize>,
     /// Whether the previous line stays in the buffer, so that BACKSPACE can return to it.
     keeps_lines: bool,
     /// The I/O error that stopped the reading, if any.
@@ -41,18 +41,18 @@ impl<'r> Cursor<'r> {
     pub fn new(reader: impl Read + Send + 'r) -> Self {
         Cursor {
             reader: Box::new(reader),
-            window: Vec::with_capacity(CHUNK),
-            at: 0,
+            window: Vec::with_capacity(CHUNK_BYTES),
+            offset: 0,
             is_exhausted: false,
             line: 1,
             line_start: 0,
-            line_before: None,
+            previous_line_start: None,
             keeps_lines: false,
             failure: None,
         }
     }
 
-    /// Retains the previous line from now on, for [`Self::back`].
+    /// Retains the previous line from now on, for [`Self::backspace`].
     pub fn keep_lines(&mut self) {
         self.keeps_lines = true;
     }
@@ -64,12 +64,12 @@ impl<'r> Cursor<'r> {
 
     /// Moves to the start of the previous line. At the end of a file whose last line is unterminated, moves to the
     /// start of that last line. Returns false if the new position is unknown.
-    pub fn back(&mut self) -> bool {
-        let is_line_begun = self.at as isize != self.line_start;
+    pub fn backspace(&mut self) -> bool {
+        let is_line_begun = self.offset as isize != self.line_start;
         let start = match (is_line_begun, self.peek()) {
             (true, Some(_)) => return false,
             (true, None) => self.line_start,
-            (false, _) => match self.line_before.take() {
+            (false, _) => match self.previous_line_start.take() {
                 Some(start) => {
                     self.line -= 1;
                     start
@@ -78,41 +78,41 @@ impl<'r> Cursor<'r> {
             },
         };
         let Ok(offset) = usize::try_from(start) else { return false };
-        (self.at, self.line_start) = (offset, start);
+        (self.offset, self.line_start) = (offset, start);
         true
     }
 
     fn begin_line(&mut self) {
         self.line += 1;
-        self.line_before = Some(self.line_start);
-        self.line_start = self.at as isize;
+        self.previous_line_start = Some(self.line_start);
+        self.line_start = self.offset as isize;
     }
 
     /// Returns the next byte without consuming it, or `None` at the end of the file.
     #[inline]
     pub fn peek(&mut self) -> Option<u8> {
-        match self.window.get(self.at) {
+        match self.window.get(self.offset) {
             Some(byte) => Some(*byte),
-            None => self.ahead(0),
+            None => self.peek_at(0),
         }
     }
 
     /// Returns the byte `count` positions after the next unconsumed byte.
     #[inline]
-    pub fn ahead(&mut self, count: usize) -> Option<u8> {
-        while self.at + count >= self.window.len() {
+    pub fn peek_at(&mut self, count: usize) -> Option<u8> {
+        while self.offset + count >= self.window.len() {
             if !self.fill() {
                 return None;
             }
         }
-        self.window.get(self.at + count).copied()
+        self.window.get(self.offset + count).copied()
     }
 
     /// Consumes the next byte.
     #[inline]
     pub fn advance(&mut self) {
         if let Some(byte) = self.peek() {
-            self.at += 1;
+            self.offset += 1;
             if byte == b'\n' {
                 self.begin_line();
             }
@@ -124,10 +124,10 @@ impl<'r> Cursor<'r> {
     #[inline]
     pub fn consume_while(&mut self, predicate: impl Fn(u8) -> bool, mut take: impl FnMut(&[u8])) {
         while self.peek().is_some_and(&predicate) {
-            let rest = &self.window[self.at..];
+            let rest = &self.window[self.offset..];
             let count = rest.iter().position(|&byte| !predicate(byte)).unwrap_or(rest.len());
             take(&rest[..count]);
-            self.at += count;
+            self.offset += count;
         }
     }
 
@@ -146,15 +146,15 @@ impl<'r> Cursor<'r> {
 
     /// Returns the position of the next byte.
     #[inline]
-    pub fn place(&self) -> DataPosition {
-        DataPosition { line: self.line, column: (self.at as isize - self.line_start) as u32 + 1 }
+    pub fn position(&self) -> DataPosition {
+        DataPosition { line: self.line, column: (self.offset as isize - self.line_start) as u32 + 1 }
     }
 
     /// Returns the position of the byte `count` positions after the next unconsumed byte.
-    pub fn place_of(&mut self, count: usize) -> DataPosition {
-        let DataPosition { mut line, mut column } = self.place();
+    pub fn position_ahead(&mut self, count: usize) -> DataPosition {
+        let DataPosition { mut line, mut column } = self.position();
         for offset in 0..count {
-            (line, column) = if self.ahead(offset) == Some(b'\n') { (line + 1, 1) } else { (line, column + 1) };
+            (line, column) = if self.peek_at(offset) == Some(b'\n') { (line + 1, 1) } else { (line, column + 1) };
         }
         DataPosition { line, column }
     }
@@ -176,16 +176,16 @@ impl<'r> Cursor<'r> {
 
     fn consume_line(&mut self, take: &mut dyn FnMut(&[u8])) -> bool {
         loop {
-            match memchr::memchr(b'\n', &self.window[self.at..]) {
+            match memchr::memchr(b'\n', &self.window[self.offset..]) {
                 Some(offset) => {
-                    take(&self.window[self.at..self.at + offset]);
-                    self.at += offset + 1;
+                    take(&self.window[self.offset..self.offset + offset]);
+                    self.offset += offset + 1;
                     self.begin_line();
                     return true;
                 }
                 None => {
-                    take(&self.window[self.at..]);
-                    self.at = self.window.len();
+                    take(&self.window[self.offset..]);
+                    self.offset = self.window.len();
                     if !self.fill() {
                         return false;
                     }
@@ -200,14 +200,15 @@ impl<'r> Cursor<'r> {
         if self.is_exhausted {
             return false;
         }
-        let start = if self.keeps_lines { self.line_before.unwrap_or(self.line_start) } else { self.at as isize };
-        let dropped = usize::try_from(start).unwrap_or(self.at);
+        let start =
+            if self.keeps_lines { self.previous_line_start.unwrap_or(self.line_start) } else { self.offset as isize };
+        let dropped = usize::try_from(start).unwrap_or(self.offset);
         self.window.drain(..dropped);
         self.line_start -= dropped as isize;
-        self.line_before = self.line_before.map(|start| start - dropped as isize);
-        self.at -= dropped;
+        self.previous_line_start = self.previous_line_start.map(|start| start - dropped as isize);
+        self.offset -= dropped;
         let old_length = self.window.len();
-        self.window.resize(old_length + CHUNK, 0);
+        self.window.resize(old_length + CHUNK_BYTES, 0);
         let count = loop {
             match self.reader.read(&mut self.window[old_length..]) {
                 Err(error) if error.kind() == std::io::ErrorKind::Interrupted => {}
@@ -226,6 +227,6 @@ impl<'r> Cursor<'r> {
 
 impl std::fmt::Debug for Cursor<'_> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Cursor").field("place", &self.place()).finish_non_exhaustive()
+        f.debug_struct("Cursor").field("place", &self.position()).finish_non_exhaustive()
     }
 }

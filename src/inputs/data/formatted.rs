@@ -4,9 +4,9 @@
 use camfort_syntax::format::{DataEdit, EditDescriptor, FormatItem, FormatSpecification};
 
 use super::cursor::{Cursor, DataPosition};
-use super::list::fitted;
+use super::list::truncated_string;
 use super::number::{self, NumberFault};
-use super::scanned::{Fault, FaultKind, Field, Loss, Scanned, quoted};
+use super::scanned::{Field, Loss, Scanned, ValueFault, ValueFaultKind, text_for_message};
 use crate::expression::{DataType, Value, trimmed};
 
 /// A format as a flat sequence of steps, with jumps for its groups.
@@ -14,7 +14,7 @@ use crate::expression::{DataType, Value, trimmed};
 pub struct FormatSteps {
     steps: Vec<FormatAction>,
     /// The step at which format reversion restarts, or `None` if no data edit descriptor follows that step.
-    again: Option<usize>,
+    reversion_step: Option<usize>,
 }
 
 #[derive(Clone, PartialEq, Debug)]
@@ -32,23 +32,26 @@ impl FormatSteps {
         let mut steps = Vec::new();
         let mut reversion_step = 0;
         for (index, item) in format.items.iter().enumerate() {
-            if index == format.reversion() {
+            if index == format.reversion_index() {
                 reversion_step = steps.len();
             }
-            push(&mut steps, item);
+            push_item(&mut steps, item);
         }
-        FormatSteps { steps, again: format.has_data(format.reversion()).then_some(reversion_step) }
+        FormatSteps {
+            steps,
+            reversion_step: format.has_data_descriptor(format.reversion_index()).then_some(reversion_step),
+        }
     }
 }
 
-fn push(steps: &mut Vec<FormatAction>, item: &FormatItem) {
+fn push_item(steps: &mut Vec<FormatAction>, item: &FormatItem) {
     let times = item.repeat.unwrap_or(u32::MAX);
     let open = steps.len();
     if times != 1 {
         steps.push(FormatAction::Open(times));
     }
     match &item.edit {
-        EditDescriptor::Group(items) => items.iter().for_each(|item| push(steps, item)),
+        EditDescriptor::Group(items) => items.iter().for_each(|item| push_item(steps, item)),
         edit => steps.push(FormatAction::Edit(edit.clone())),
     }
     if times != 1 {
@@ -63,17 +66,17 @@ pub struct FormattedReader {
     /// The position of the record's first character, or `None` if the record has not been read yet.
     start: Option<DataPosition>,
     /// Whether the record is the last in the file and has no line terminator.
-    is_open: bool,
+    is_unterminated: bool,
     /// Whether anything was read from the current record.
     is_used: bool,
     /// The column of the next field, from 0.
-    at: usize,
+    column: usize,
     /// The number of fields in the record that were terminated by a comma. The runtime does not count these commas as
     /// columns.
     commas: usize,
     step: usize,
     /// The number of remaining repetitions of each format group that is being executed.
-    rounds: Vec<u32>,
+    remaining_repeats: Vec<u32>,
     blank_zero: bool,
     decimal_comma: bool,
     /// Whether the READ has requested at least one input item.
@@ -85,7 +88,7 @@ pub struct FormattedReader {
 const MAX_EXPONENT: i64 = 9999;
 
 /// The result of converting a numeric field.
-type Number<T> = Result<T, NumberFault>;
+type NumberResult<T> = Result<T, NumberFault>;
 
 impl FormattedReader {
     /// Creates a reader.
@@ -93,12 +96,12 @@ impl FormattedReader {
         FormattedReader {
             record: Vec::new(),
             start: None,
-            is_open: false,
+            is_unterminated: false,
             is_used: false,
-            at: 0,
+            column: 0,
             commas: 0,
             step: 0,
-            rounds: Vec::new(),
+            remaining_repeats: Vec::new(),
             blank_zero: false,
             decimal_comma: false,
             has_begun: false,
@@ -110,7 +113,7 @@ impl FormattedReader {
     pub fn restart(&mut self, decimal_comma: bool, blank_zero: bool) {
         self.start = None;
         self.step = 0;
-        self.rounds.clear();
+        self.remaining_repeats.clear();
         self.blank_zero = blank_zero;
         self.decimal_comma = decimal_comma;
         self.has_begun = false;
@@ -118,7 +121,7 @@ impl FormattedReader {
     }
 
     /// Reads the next item.
-    pub fn item(&mut self, cursor: &mut Cursor<'_>, format: &FormatSteps, item: DataType) -> Scanned {
+    pub fn read_item(&mut self, cursor: &mut Cursor<'_>, format: &FormatSteps, item: DataType) -> Scanned {
         // Except for the first item, the runtime reads the decimal mode before it executes the preceding control
         // descriptors.
         let mode_before = self.decimal_comma;
@@ -126,54 +129,54 @@ impl FormattedReader {
         let decimal_comma = if std::mem::replace(&mut self.has_begun, true) { mode_before } else { self.decimal_comma };
         let Some(edit) = edit else {
             // The format has no descriptor left, or the file has no record left.
-            let position = self.start.unwrap_or(cursor.place());
+            let position = self.start.unwrap_or(cursor.position());
             return match self.start {
-                Some(_) => Scanned::Value(Field { value: None, place: position, loss: None }),
-                None => Scanned::End,
+                Some(_) => Scanned::Value(Field { value: None, position, loss: None }),
+                None => Scanned::EndOfFile,
             };
         };
-        if !self.has_record(cursor) {
-            return Scanned::End;
+        if !self.load_record(cursor) {
+            return Scanned::EndOfFile;
         }
         let width = edit.width.map_or(default_width(edit, item), |width| width as usize);
         let is_text = edit.letter == b'a' || (edit.letter == b'g' && matches!(item, DataType::Character(_)));
         self.is_used = true;
-        let (start, end) = self.field(width, !is_text && !decimal_comma);
-        self.scan(start..end, edit, item)
+        let (start, end) = self.next_field(width, !is_text && !decimal_comma);
+        self.scan_field(start..end, edit, item)
     }
 
     /// Ends the READ: executes the control descriptors before the next item, and skips the rest of the record. Returns
     /// false at the end of the file.
     pub fn finish(&mut self, cursor: &mut Cursor<'_>, format: &FormatSteps) -> bool {
-        self.rest(cursor, format) && self.skip_record(cursor)
+        self.execute_trailing_controls(cursor, format) && self.skip_record(cursor)
     }
 
     /// Skips the rest of the record. Returns false at the end of the file.
     fn skip_record(&mut self, cursor: &mut Cursor<'_>) -> bool {
-        let has_record = self.has_record(cursor) && (self.is_used || !self.is_open);
+        let has_record = self.load_record(cursor) && (self.is_used || !self.is_unterminated);
         self.start = None;
         has_record
     }
 
     /// Ends a READ that failed.
     pub fn abandon(&mut self, cursor: &mut Cursor<'_>) {
-        self.has_record(cursor);
+        self.load_record(cursor);
     }
 
     /// Loads the current record if it has not been loaded yet. Returns false at the end of the file.
-    fn has_record(&mut self, cursor: &mut Cursor<'_>) -> bool {
+    fn load_record(&mut self, cursor: &mut Cursor<'_>) -> bool {
         if self.start.is_some() {
             return true;
         }
         if cursor.peek().is_none() {
             return false;
         }
-        self.start = Some(cursor.place());
+        self.start = Some(cursor.position());
         self.record.clear();
-        self.at = 0;
+        self.column = 0;
         self.commas = 0;
         self.is_used = false;
-        self.is_open = !cursor.take_line(&mut self.record);
+        self.is_unterminated = !cursor.take_line(&mut self.record);
         if self.record.last() == Some(&b'\r') {
             self.record.pop();
         }
@@ -189,21 +192,21 @@ impl FormattedReader {
                 if std::mem::replace(&mut has_reverted, true) || !self.skip_record(cursor) {
                     return None;
                 }
-                self.rounds.clear();
-                self.step = format.again?;
+                self.remaining_repeats.clear();
+                self.step = format.reversion_step?;
                 continue;
             };
             self.step += 1;
             match step {
                 FormatAction::Edit(EditDescriptor::Data(edit)) => return Some(*edit),
                 FormatAction::Edit(edit) => {
-                    if !self.control(cursor, edit) {
+                    if !self.execute_control(cursor, edit) {
                         return None;
                     }
                 }
                 FormatAction::Open(0) => self.skip_group(format),
-                FormatAction::Open(times) => self.rounds.push(*times),
-                FormatAction::Close(open) => self.close(*open),
+                FormatAction::Open(times) => self.remaining_repeats.push(*times),
+                FormatAction::Close(open) => self.close_group(*open),
             }
         }
     }
@@ -215,40 +218,40 @@ impl FormattedReader {
         self.step = format.steps.iter().position(is_end).map_or(format.steps.len(), |close| close + 1);
     }
 
-    fn close(&mut self, open: usize) {
-        match self.rounds.last_mut() {
+    fn close_group(&mut self, open: usize) {
+        match self.remaining_repeats.last_mut() {
             Some(left) if *left > 1 => {
                 *left -= 1;
                 self.step = open + 1;
             }
             _ => {
-                self.rounds.pop();
+                self.remaining_repeats.pop();
             }
         }
     }
 
     /// Executes the control descriptors after the last item, up to a colon or a data edit descriptor. Returns false at
     /// the end of the file.
-    fn rest(&mut self, cursor: &mut Cursor<'_>, format: &FormatSteps) -> bool {
+    fn execute_trailing_controls(&mut self, cursor: &mut Cursor<'_>, format: &FormatSteps) -> bool {
         while let Some(step) = format.steps.get(self.step) {
             self.step += 1;
             match step {
                 FormatAction::Edit(EditDescriptor::Data(_) | EditDescriptor::Colon) => return true,
                 FormatAction::Edit(edit) => {
-                    if !self.control(cursor, edit) {
+                    if !self.execute_control(cursor, edit) {
                         return false;
                     }
                 }
                 FormatAction::Open(0) => self.skip_group(format),
-                FormatAction::Open(times) => self.rounds.push(*times),
-                FormatAction::Close(open) => self.close(*open),
+                FormatAction::Open(times) => self.remaining_repeats.push(*times),
+                FormatAction::Close(open) => self.close_group(*open),
             }
         }
         true
     }
 
     /// Executes a control edit descriptor. Returns false at the end of the file.
-    fn control(&mut self, cursor: &mut Cursor<'_>, edit: &EditDescriptor) -> bool {
+    fn execute_control(&mut self, cursor: &mut Cursor<'_>, edit: &EditDescriptor) -> bool {
         match *edit {
             EditDescriptor::NextRecord => {
                 if !self.skip_record(cursor) {
@@ -256,13 +259,13 @@ impl FormattedReader {
                 }
             }
             EditDescriptor::Right(_) | EditDescriptor::Left(_) | EditDescriptor::Tab(_) => {
-                if !self.has_record(cursor) {
+                if !self.load_record(cursor) {
                     return false;
                 }
-                self.at = match *edit {
-                    EditDescriptor::Right(columns) => self.at.saturating_add(columns as usize),
-                    EditDescriptor::Left(columns) => self.at.saturating_sub(columns as usize),
-                    _ => (column(edit) as usize).saturating_sub(1) + self.commas,
+                self.column = match *edit {
+                    EditDescriptor::Right(columns) => self.column.saturating_add(columns as usize),
+                    EditDescriptor::Left(columns) => self.column.saturating_sub(columns as usize),
+                    _ => (tab_column(edit) as usize).saturating_sub(1) + self.commas,
                 };
             }
             EditDescriptor::BlankZero(is_zero) => self.blank_zero = is_zero,
@@ -278,41 +281,41 @@ impl FormattedReader {
     }
 
     /// Returns the columns of the next field and advances past it. A comma may end a numeric field.
-    fn field(&mut self, width: usize, may_end_at_comma: bool) -> (usize, usize) {
-        let start = self.at.min(self.record.len());
-        let end = self.at.saturating_add(width).min(self.record.len()).max(start);
+    fn next_field(&mut self, width: usize, may_end_at_comma: bool) -> (usize, usize) {
+        let start = self.column.min(self.record.len());
+        let end = self.column.saturating_add(width).min(self.record.len()).max(start);
         if may_end_at_comma && let Some(comma) = memchr::memchr(b',', &self.record[start..end]) {
-            self.at = start + comma + 1;
+            self.column = start + comma + 1;
             self.commas += 1;
             return (start, start + comma);
         }
         // A short record is padded with blanks, but the next column is counted from its real end.
-        self.at = end;
+        self.column = end;
         (start, end)
     }
 
-    fn place(&self, column: usize) -> DataPosition {
+    fn position(&self, column: usize) -> DataPosition {
         let start = self.start.unwrap_or(DataPosition { line: 1, column: 1 });
         DataPosition { line: start.line, column: start.column + column as u32 }
     }
 
-    fn scan(&self, field: std::ops::Range<usize>, edit: DataEdit, item: DataType) -> Scanned {
+    fn scan_field(&self, field: std::ops::Range<usize>, edit: DataEdit, item: DataType) -> Scanned {
         let start = field.start;
         let text = &self.record[field];
         let leading = text.iter().take_while(|&&byte| byte == b' ').count();
         let first = if leading == text.len() { 0 } else { leading };
-        let position = self.place(start + first);
-        let value = |value: Option<Value>| Scanned::Value(Field { value, place: position, loss: None });
+        let position = self.position(start + first);
+        let value = |value: Option<Value>| Scanned::Value(Field { value, position, loss: None });
         let bad = |fault: NumberFault| {
             let kind = match fault {
-                NumberFault::Malformed => FaultKind::Malformed,
-                NumberFault::Overflow => FaultKind::Overflow,
+                NumberFault::Malformed => ValueFaultKind::Malformed,
+                NumberFault::Overflow => ValueFaultKind::Overflow,
             };
-            Scanned::Bad(Fault { place: position, text: quoted(trimmed(&text[first..])), kind })
+            Scanned::Invalid(ValueFault { position, text: text_for_message(trimmed(&text[first..])), kind })
         };
         match (edit.letter, item) {
             (b'i' | b'g', DataType::Integer(kind)) => {
-                self.integer(text, 10, kind).map_or_else(bad, |integer| value(Some(Value::Integer(integer))))
+                self.scan_integer(text, 10, kind).map_or_else(bad, |integer| value(Some(Value::Integer(integer))))
             }
             (b'b' | b'o' | b'z', DataType::Integer(kind)) => {
                 let radix = match edit.letter {
@@ -320,32 +323,30 @@ impl FormattedReader {
                     b'o' => 8,
                     _ => 16,
                 };
-                self.integer(text, radix, kind).map_or_else(bad, |integer| value(Some(Value::Integer(integer))))
+                self.scan_integer(text, radix, kind).map_or_else(bad, |integer| value(Some(Value::Integer(integer))))
             }
-            (b'f' | b'e' | b'd' | b'g', DataType::Real(kind)) => match self.real(text, edit.digits, kind) {
-                Ok((number, loss)) => {
-                    Scanned::Value(Field { value: number::real_value(number, kind), place: position, loss })
-                }
+            (b'f' | b'e' | b'd' | b'g', DataType::Real(kind)) => match self.scan_real(text, edit.digits, kind) {
+                Ok((number, loss)) => Scanned::Value(Field { value: number::real_value(number, kind), position, loss }),
                 Err(fault) => bad(fault),
             },
-            (b'l' | b'g', DataType::Logical(_)) => logical(text)
+            (b'l' | b'g', DataType::Logical(_)) => parse_logical(text)
                 .map_or_else(|| bad(NumberFault::Malformed), |truth_value| value(Some(Value::Logical(truth_value)))),
-            (b'a' | b'g', DataType::Character(length)) => self.text(text, start, length),
+            (b'a' | b'g', DataType::Character(length)) => self.scan_string(text, start, length),
             _ => value(None),
         }
     }
 
     /// Reads a string. If the field is wider than the variable, the last characters of the field are used.
-    fn text(&self, text: &[u8], start: usize, length: Option<u32>) -> Scanned {
+    fn scan_string(&self, text: &[u8], start: usize, length: Option<u32>) -> Scanned {
         let skipped = length.map_or(0, |length| text.len().saturating_sub(length as usize));
         let (cut, retained_text) = text.split_at(skipped);
-        let loss = cut.iter().any(|&byte| byte != b' ').then_some(Loss::Cut);
+        let loss = cut.iter().any(|&byte| byte != b' ').then_some(Loss::Truncated);
         let first = text.iter().position(|&byte| byte != b' ').unwrap_or(0);
-        let value = fitted(retained_text, length).0;
-        Scanned::Value(Field { value, place: self.place(start + first), loss })
+        let value = truncated_string(retained_text, length).0;
+        Scanned::Value(Field { value, position: self.position(start + first), loss })
     }
 
-    fn integer(&self, text: &[u8], radix: u32, kind: u8) -> Number<i128> {
+    fn scan_integer(&self, text: &[u8], radix: u32, kind: u8) -> NumberResult<i128> {
         let text = &text[text.iter().take_while(|&&byte| byte == b' ').count()..];
         let (is_negative, rest) = match text.first() {
             None => return Ok(0),
@@ -386,7 +387,7 @@ impl FormattedReader {
     }
 
     /// Reads a real number, allowing an implied decimal point, blanks, and an exponent without a letter.
-    fn real(&self, text: &[u8], digits: u32, kind: u8) -> Number<(Option<f64>, Option<Loss>)> {
+    fn scan_real(&self, text: &[u8], digits: u32, kind: u8) -> NumberResult<(Option<f64>, Option<Loss>)> {
         let text = &text[text.iter().take_while(|&&byte| byte == b' ').count()..];
         if text.is_empty() {
             return Ok((Some(0.0), None));
@@ -401,8 +402,8 @@ impl FormattedReader {
             (value, loss)
         };
         // Fast path: most numbers are written as in C.
-        if self.scale == 0 && is_plain(rest) {
-            return number::real(text, kind).map(with_loss);
+        if self.scale == 0 && is_plain_decimal(rest) {
+            return number::parse_real(text, kind).map(with_loss);
         }
         // A sign alone is zero, not minus zero.
         let name = trimmed(rest);
@@ -424,9 +425,9 @@ impl FormattedReader {
         }
         let mut normalised_text = Vec::with_capacity(text.len() + 8);
         normalised_text.extend_from_slice(sign.as_bytes());
-        let mantissa = self.mantissa(rest, &mut normalised_text)?;
+        let mantissa = self.scan_mantissa(rest, &mut normalised_text)?;
         let mut exponent = match mantissa.exponent {
-            Some(exponent) => self.exponent(exponent)?,
+            Some(exponent) => self.scan_exponent(exponent)?,
             None => -i64::from(self.scale),
         };
         if !mantissa.has_point {
@@ -435,11 +436,11 @@ impl FormattedReader {
         if exponent != 0 {
             normalised_text.extend_from_slice(format!("e{exponent}").as_bytes());
         }
-        number::real(&normalised_text, kind).map(with_loss)
+        number::parse_real(&normalised_text, kind).map(with_loss)
     }
 
     /// Converts the part of a real number before its exponent to C's notation.
-    fn mantissa<'t>(&self, text: &'t [u8], normalised_text: &mut Vec<u8>) -> Number<Mantissa<'t>> {
+    fn scan_mantissa<'t>(&self, text: &'t [u8], normalised_text: &mut Vec<u8>) -> NumberResult<Mantissa<'t>> {
         let mut has_point = false;
         let mut has_digits = false;
         let mut exponent = None;
@@ -475,7 +476,7 @@ impl FormattedReader {
         Ok(Mantissa { has_point, exponent })
     }
 
-    fn exponent(&self, text: &[u8]) -> Number<i64> {
+    fn scan_exponent(&self, text: &[u8]) -> NumberResult<i64> {
         let text = &text[text.iter().take_while(|&&byte| byte == b' ').count()..];
         let (sign, rest) = match text.first() {
             Some(b'-') => (-1, &text[1..]),
@@ -514,7 +515,7 @@ struct Mantissa<'t> {
     exponent: Option<&'t [u8]>,
 }
 
-fn column(edit: &EditDescriptor) -> u32 {
+fn tab_column(edit: &EditDescriptor) -> u32 {
     if let EditDescriptor::Tab(column) = edit { *column } else { 1 }
 }
 
@@ -529,7 +530,7 @@ fn default_width(edit: DataEdit, item: DataType) -> usize {
 }
 
 /// Returns whether a field consists of digits and one decimal point.
-fn is_plain(text: &[u8]) -> bool {
+fn is_plain_decimal(text: &[u8]) -> bool {
     let mut points = 0;
     let is_number = text.iter().all(|byte| {
         points += usize::from(*byte == b'.');
@@ -538,7 +539,7 @@ fn is_plain(text: &[u8]) -> bool {
     is_number && points == 1 && text.len() > 1
 }
 
-fn logical(text: &[u8]) -> Option<bool> {
+fn parse_logical(text: &[u8]) -> Option<bool> {
     let text = &text[text.iter().take_while(|&&byte| byte == b' ').count()..];
     let text = text.strip_prefix(b".").unwrap_or(text);
     match text.first()? {

@@ -7,13 +7,13 @@ use crate::expression::Value;
 
 /// One occurrence of a declared namelist group in a data file.
 #[derive(Clone, PartialEq, Debug)]
-pub struct GivenGroup {
+pub struct SuppliedGroup {
     /// The group's name, in lower case.
     pub name: String,
     /// The position of the `&` that opens the group.
-    pub place: DataPosition,
+    pub position: DataPosition,
     /// The valid values, in the order of the file. A repeated value has one entry for each element.
-    pub values: Vec<GivenValue>,
+    pub values: Vec<SuppliedValue>,
     /// Whether `values` lists every value that the group assigns. This is false after a fault or a value of unknown
     /// type, and a variable without an entry may then differ from its default.
     pub is_complete: bool,
@@ -21,17 +21,17 @@ pub struct GivenGroup {
 
 /// The value that a namelist file assigns to a scalar or to one array element.
 #[derive(Clone, PartialEq, Debug)]
-pub struct GivenValue {
+pub struct SuppliedValue {
     /// The lower-case name of the variable with its components, such as `grid%nx`.
     pub name: String,
     /// The index of the element in array element order, from 0. It is `None` if the bounds are not constant.
-    pub number: Option<usize>,
+    pub element_index: Option<usize>,
     /// The first and last character that are set, from 1, if the name has a substring range.
     pub substring: Option<(usize, usize)>,
     /// The value, or `None` if `Value` cannot represent its Fortran kind.
     pub value: Option<Value>,
     /// The position of the value's first character.
-    pub place: DataPosition,
+    pub position: DataPosition,
     /// The range of the value's text, as byte offsets into the file.
     pub range: Range<usize>,
 }

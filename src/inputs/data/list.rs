@@ -5,11 +5,11 @@
 //! with the runtime on random records.
 
 use super::cursor::{Cursor, DataPosition};
-use super::scanned::{Fault, FaultKind, Field, Loss, Scanned, quoted};
+use super::scanned::{Field, Loss, Scanned, ValueFault, ValueFaultKind, text_for_message};
 use crate::expression::{DataType, Value};
 
 /// The maximum number of bytes of a bad value that are read for a message.
-const LOOKED_AT: usize = 64;
+const MAX_INVALID_BYTES: usize = 64;
 
 /// Reads the items of one list-directed READ, or of one namelist group.
 #[derive(Debug)]
@@ -21,18 +21,18 @@ pub struct ListReader {
     is_first: bool,
     /// Whether a slash has ended the input. The remaining items of the READ keep their values.
     is_complete: bool,
-    pub(super) met_line_end: bool,
-    met_comma: bool,
+    pub(super) saw_line_end: bool,
+    saw_comma: bool,
     /// Whether the character after the last separator was peeked at. The runtime discards that character if the READ
     /// fails there.
     looked_ahead: bool,
     /// The number of further items that receive the last value, from a repeat count such as `3*1.0` or `3*`.
-    pub(super) repeat: u32,
-    saved: Option<(DataType, Field)>,
+    pub(super) pending_repeats: u32,
+    repeated_value: Option<(DataType, Field)>,
     /// The part of a bad value that remains to be skipped.
-    pub(super) unread: Unread,
+    pub(super) input_to_skip: SkippedInput,
     /// Whether the invalid value certainly cannot be read as the next variable name of a namelist group.
-    pub(super) is_no_name: bool,
+    pub(super) cannot_be_name: bool,
     /// The characters of the current value that have been read so far.
     pub(super) token: Vec<u8>,
     pub(super) start: DataPosition,
@@ -40,7 +40,7 @@ pub struct ListReader {
 
 /// The input that the runtime skips when a READ fails at a value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Unread {
+pub(super) enum SkippedInput {
     /// Nothing: the value was read to its end.
     Nothing,
     Character,
@@ -53,9 +53,9 @@ pub(super) enum ReadEnd {
     /// A null value.
     Null,
     /// The end of the file.
-    End,
+    EndOfFile,
     /// An invalid value.
-    Bad(FaultKind),
+    Invalid(ValueFaultKind),
 }
 
 /// The result of reading part of a value.
@@ -74,20 +74,20 @@ impl ListReader {
             in_namelist: false,
             is_first: true,
             is_complete: false,
-            met_line_end: false,
-            met_comma: false,
+            saw_line_end: false,
+            saw_comma: false,
             looked_ahead: false,
-            repeat: 0,
-            saved: None,
-            unread: Unread::Nothing,
-            is_no_name: false,
+            pending_repeats: 0,
+            repeated_value: None,
+            input_to_skip: SkippedInput::Nothing,
+            cannot_be_name: false,
             token: Vec::new(),
             start: DataPosition { line: 1, column: 1 },
         }
     }
 
     /// Creates a reader for the values of a namelist.
-    pub fn of_namelist(decimal_comma: bool) -> Self {
+    pub fn for_namelist(decimal_comma: bool) -> Self {
         ListReader { in_namelist: true, is_first: false, ..ListReader::new(decimal_comma) }
     }
 
@@ -96,12 +96,12 @@ impl ListReader {
         self.decimal_comma = decimal_comma;
         self.is_first = true;
         self.is_complete = false;
-        self.met_line_end = false;
-        self.met_comma = false;
+        self.saw_line_end = false;
+        self.saw_comma = false;
         self.looked_ahead = false;
-        self.repeat = 0;
-        self.saved = None;
-        self.unread = Unread::Nothing;
+        self.pending_repeats = 0;
+        self.repeated_value = None;
+        self.input_to_skip = SkippedInput::Nothing;
     }
 
     /// Returns whether a slash has ended the list.
@@ -110,128 +110,131 @@ impl ListReader {
     }
 
     /// Returns the number of further items that receive the last value or null value because of a repeat count.
-    pub fn pending(&self) -> u32 {
-        self.repeat
+    pub fn pending_repeats(&self) -> u32 {
+        self.pending_repeats
     }
 
     /// Discards the remaining repeats of the last value.
-    pub fn drop_pending(&mut self) {
-        self.repeat = 0;
-        self.saved = None;
+    pub fn drop_pending_repeats(&mut self) {
+        self.pending_repeats = 0;
+        self.repeated_value = None;
     }
 
     /// Reads the next item.
-    pub fn item(&mut self, cursor: &mut Cursor<'_>, item: DataType) -> Scanned {
+    pub fn read_item(&mut self, cursor: &mut Cursor<'_>, item: DataType) -> Scanned {
         if self.is_first {
             self.is_first = false;
             self.skip_blanks(cursor);
             let first = cursor.peek();
             if first.is_none() {
-                return Scanned::End;
+                return Scanned::EndOfFile;
             }
-            self.start = cursor.place();
+            self.start = cursor.position();
             if is_separator(first) {
-                self.separator(cursor);
+                self.skip_separator(cursor);
                 if !matches!(first, Some(b'\n' | b'\r')) {
                     return Scanned::Null;
                 }
                 if !self.finish_separator(cursor) {
-                    return Scanned::End;
+                    return Scanned::EndOfFile;
                 }
             }
         } else {
-            if self.repeat > 0 {
-                return self.repeated(item);
+            if self.pending_repeats > 0 {
+                return self.repeat_last_value(item);
             }
             if self.is_complete {
                 return Scanned::Null;
             }
-            if !self.met_line_end {
+            if !self.saw_line_end {
                 self.skip_blanks(cursor);
             }
-            if self.met_line_end && !self.finish_separator(cursor) {
-                return Scanned::End;
+            if self.saw_line_end && !self.finish_separator(cursor) {
+                return Scanned::EndOfFile;
             }
         }
-        self.repeat = 1;
-        self.fresh(cursor, item)
+        self.pending_repeats = 1;
+        self.read_new_value(cursor, item)
     }
 
     /// Reads a value that begins at the next character.
-    pub fn fresh(&mut self, cursor: &mut Cursor<'_>, item: DataType) -> Scanned {
+    pub fn read_new_value(&mut self, cursor: &mut Cursor<'_>, item: DataType) -> Scanned {
         self.token.clear();
-        self.saved = None;
-        self.repeat = 1;
-        self.unread = Unread::Nothing;
-        self.is_no_name = false;
+        self.repeated_value = None;
+        self.pending_repeats = 1;
+        self.input_to_skip = SkippedInput::Nothing;
+        self.cannot_be_name = false;
         self.looked_ahead = false;
-        self.start = cursor.place();
+        self.start = cursor.position();
         if cursor.peek().is_none() {
-            return Scanned::End;
+            return Scanned::EndOfFile;
         }
         let read = match item {
-            DataType::Integer(kind) => self.integer(cursor, kind),
-            DataType::Real(kind) => self.real(cursor, kind),
-            DataType::Complex(kind) => self.complex(cursor, kind),
-            DataType::Logical(_) => self.logical(cursor),
-            DataType::Character(length) => self.character(cursor, length),
+            DataType::Integer(kind) => self.read_integer(cursor, kind),
+            DataType::Real(kind) => self.read_real(cursor, kind),
+            DataType::Complex(kind) => self.read_complex(cursor, kind),
+            DataType::Logical(_) => self.read_logical(cursor),
+            DataType::Character(length) => self.read_character(cursor, length),
         };
         match read {
-            Ok(field) if self.repeat == 1 => {
-                self.repeat = 0;
+            Ok(field) if self.pending_repeats == 1 => {
+                self.pending_repeats = 0;
                 Scanned::Value(field)
             }
             Ok(field) => {
-                self.saved = Some((item, field));
-                self.repeated(item)
+                self.repeated_value = Some((item, field));
+                self.repeat_last_value(item)
             }
             Err(ReadEnd::Null) => {
-                self.repeat -= 1;
+                self.pending_repeats -= 1;
                 Scanned::Null
             }
-            Err(ReadEnd::End) => Scanned::End,
-            Err(ReadEnd::Bad(kind)) => {
-                self.repeat = 0;
-                self.bad(cursor, kind)
+            Err(ReadEnd::EndOfFile) => Scanned::EndOfFile,
+            Err(ReadEnd::Invalid(kind)) => {
+                self.pending_repeats = 0;
+                self.invalid_value(cursor, kind)
             }
         }
     }
 
     /// Returns the last value again for the next item, as a repeat count such as `3*1.0` requires.
-    fn repeated(&mut self, item: DataType) -> Scanned {
-        self.repeat -= 1;
-        let Some((saved_type, field)) = &self.saved else { return Scanned::Null };
+    fn repeat_last_value(&mut self, item: DataType) -> Scanned {
+        self.pending_repeats -= 1;
+        let Some((saved_type, field)) = &self.repeated_value else { return Scanned::Null };
         let is_same_type = match (*saved_type, item) {
             (DataType::Character(saved_length), DataType::Character(item_length)) if saved_length != item_length => {
                 let mut field = field.clone();
                 // A string that was truncated for a shorter variable is unknown for a longer one.
                 field.value = match &field.value {
-                    Some(Value::Character(text)) if field.loss.is_none() => fitted(text, item_length).0,
+                    Some(Value::Character(text)) if field.loss.is_none() => truncated_string(text, item_length).0,
                     _ => None,
                 };
-                if self.repeat == 0 {
-                    self.saved = None;
+                if self.pending_repeats == 0 {
+                    self.repeated_value = None;
                 }
                 return Scanned::Value(field);
             }
             (saved_type, item) => saved_type == item,
         };
         if !is_same_type {
-            let fault =
-                Fault { place: field.place, text: quoted(&self.token), kind: FaultKind::RepeatedType(*saved_type) };
-            return Scanned::Bad(fault);
+            let fault = ValueFault {
+                position: field.position,
+                text: text_for_message(&self.token),
+                kind: ValueFaultKind::RepeatedTypeMismatch(*saved_type),
+            };
+            return Scanned::Invalid(fault);
         }
-        if self.repeat == 0 {
-            return self.saved.take().map_or(Scanned::Null, |(_, field)| Scanned::Value(field));
+        if self.pending_repeats == 0 {
+            return self.repeated_value.take().map_or(Scanned::Null, |(_, field)| Scanned::Value(field));
         }
         Scanned::Value(field.clone())
     }
 
     /// Ends the READ and skips the rest of the record. Returns false if the runtime would reach the end of the file.
     pub fn finish(&mut self, cursor: &mut Cursor<'_>) -> bool {
-        self.saved = None;
-        self.repeat = 0;
-        if self.met_line_end {
+        self.repeated_value = None;
+        self.pending_repeats = 0;
+        if self.saw_line_end {
             if cursor.peek() == Some(b'\n') && self.is_line_end_ahead(cursor) {
                 cursor.advance();
             }
@@ -246,19 +249,19 @@ impl ListReader {
 
     /// Ends a READ that failed at an invalid value. Like the runtime, this usually skips the rest of the line.
     pub fn abandon(&mut self, cursor: &mut Cursor<'_>) {
-        match std::mem::replace(&mut self.unread, Unread::Nothing) {
-            Unread::Line => {
+        match std::mem::replace(&mut self.input_to_skip, SkippedInput::Nothing) {
+            SkippedInput::Line => {
                 cursor.skip_line();
             }
-            Unread::Character => cursor.advance(),
-            Unread::Nothing if self.looked_ahead => cursor.advance(),
-            Unread::Nothing => {}
+            SkippedInput::Character => cursor.advance(),
+            SkippedInput::Nothing if self.looked_ahead => cursor.advance(),
+            SkippedInput::Nothing => {}
         }
     }
 
     /// Skips a bad value, so that reading continues as if the value had been valid.
     pub fn recover(&mut self, cursor: &mut Cursor<'_>) {
-        if std::mem::replace(&mut self.unread, Unread::Nothing) == Unread::Nothing {
+        if std::mem::replace(&mut self.input_to_skip, SkippedInput::Nothing) == SkippedInput::Nothing {
             return;
         }
         let is_complex = self.token.first() == Some(&b'(') && !self.token.ends_with(b")");
@@ -267,34 +270,34 @@ impl ListReader {
                 cursor.advance();
             }
         }
-        while !self.ends_word(cursor.peek()) {
+        while !self.ends_non_real(cursor.peek()) {
             cursor.advance();
         }
-        self.separator(cursor);
+        self.skip_separator(cursor);
     }
 
     /// Skips blanks and records whether the line ends after them.
     #[inline]
     pub(super) fn skip_blanks(&mut self, cursor: &mut Cursor<'_>) {
         cursor.consume_while(|byte| matches!(byte, b' ' | b'\t' | b'\r'), |_| {});
-        self.met_line_end = matches!(cursor.peek(), None | Some(b'\n'));
+        self.saw_line_end = matches!(cursor.peek(), None | Some(b'\n'));
     }
 
     /// Returns whether a line end has been seen but not yet consumed.
     fn is_line_end_ahead(&self, cursor: &mut Cursor<'_>) -> bool {
-        self.met_comma && cursor.peek() == Some(b'\n')
+        self.saw_comma && cursor.peek() == Some(b'\n')
     }
 
     /// Skips the separator between two values, up to the end of the line.
-    pub fn separator(&mut self, cursor: &mut Cursor<'_>) {
+    pub fn skip_separator(&mut self, cursor: &mut Cursor<'_>) {
         self.skip_blanks(cursor);
-        self.met_comma = false;
+        self.saw_comma = false;
         self.looked_ahead = !matches!(cursor.peek(), Some(b'/' | b'\n'));
         match cursor.peek() {
             Some(b',') if self.decimal_comma => {}
             Some(b',' | b';') => {
                 cursor.advance();
-                self.met_comma = true;
+                self.saw_comma = true;
                 self.skip_blanks(cursor);
             }
             Some(b'/') => {
@@ -305,12 +308,12 @@ impl ListReader {
                 cursor.advance();
                 if self.in_namelist {
                     self.skip_blank_lines(cursor);
-                    self.met_line_end = false;
+                    self.saw_line_end = false;
                 }
             }
             Some(b'!') if self.in_namelist => {
                 cursor.skip_line();
-                self.met_line_end = true;
+                self.saw_line_end = true;
             }
             _ => {}
         }
@@ -335,7 +338,7 @@ impl ListReader {
             self.skip_blanks(cursor);
             match cursor.peek() {
                 None => return false,
-                Some(b',') if !self.met_comma => {
+                Some(b',') if !self.saw_comma => {
                     cursor.advance();
                     self.skip_blanks(cursor);
                     match cursor.peek() {
@@ -359,12 +362,12 @@ impl ListReader {
     }
 
     /// Returns the fault for an invalid value whose text ends at the cursor.
-    fn bad(&mut self, cursor: &mut Cursor<'_>, kind: FaultKind) -> Scanned {
-        if self.unread != Unread::Nothing {
+    fn invalid_value(&mut self, cursor: &mut Cursor<'_>, kind: ValueFaultKind) -> Scanned {
+        if self.input_to_skip != SkippedInput::Nothing {
             let mut offset = 0;
             let is_open = self.token.first() == Some(&b'(');
-            while offset < LOOKED_AT {
-                let byte = cursor.ahead(offset);
+            while offset < MAX_INVALID_BYTES {
+                let byte = cursor.peek_at(offset);
                 let ends = if is_open { matches!(byte, None | Some(b'\n' | b'\r')) } else { is_separator(byte) };
                 if ends {
                     break;
@@ -376,31 +379,31 @@ impl ListReader {
                 }
             }
         }
-        Scanned::Bad(Fault { place: self.start, text: quoted(&self.token), kind })
+        Scanned::Invalid(ValueFault { position: self.start, text: text_for_message(&self.token), kind })
     }
 
     /// Fails with a malformed value. The next character in the file is the first invalid character.
     pub(super) fn malformed<T>(&mut self, cursor: &mut Cursor<'_>) -> PartResult<T> {
-        self.unread = Unread::Line;
-        Err(if cursor.peek().is_none() { ReadEnd::End } else { ReadEnd::Bad(FaultKind::Malformed) })
+        self.input_to_skip = SkippedInput::Line;
+        Err(if cursor.peek().is_none() { ReadEnd::EndOfFile } else { ReadEnd::Invalid(ValueFaultKind::Malformed) })
     }
 
     /// Ends the reading of an item with a null value, which leaves the variable unchanged.
     pub(super) fn null<T>(&mut self, cursor: &mut Cursor<'_>) -> PartResult<T> {
         if cursor.peek().is_none() {
-            return Err(ReadEnd::End);
+            return Err(ReadEnd::EndOfFile);
         }
-        self.separator(cursor);
+        self.skip_separator(cursor);
         Err(ReadEnd::Null)
     }
 
     pub(super) fn field(&self, value: Option<Value>) -> Field {
-        Field { value, place: self.start, loss: None }
+        Field { value, position: self.start, loss: None }
     }
 
     /// Consumes the next character and appends it to the text of the current value.
     #[inline]
-    pub(super) fn take(&mut self, cursor: &mut Cursor<'_>) -> Option<u8> {
+    pub(super) fn take_byte(&mut self, cursor: &mut Cursor<'_>) -> Option<u8> {
         let byte = cursor.next_byte();
         self.token.extend(byte);
         byte
@@ -408,31 +411,31 @@ impl ListReader {
 
     /// Consumes digits and appends them to the text of the current value.
     #[inline]
-    pub(super) fn digits(&mut self, cursor: &mut Cursor<'_>) -> usize {
+    pub(super) fn take_digits(&mut self, cursor: &mut Cursor<'_>) -> usize {
         let before = self.token.len();
         cursor.consume_while(|byte| byte.is_ascii_digit(), |digits| self.token.extend_from_slice(digits));
         self.token.len() - before
     }
 
     /// Returns whether a byte ends a value of any type other than real.
-    pub(super) fn ends_word(&self, byte: Option<u8>) -> bool {
+    pub(super) fn ends_non_real(&self, byte: Option<u8>) -> bool {
         is_separator(byte) || (self.in_namelist && byte == Some(b'!'))
     }
 
     /// Returns whether a byte ends a real value.
-    pub(super) fn ends_value(&self, byte: Option<u8>) -> bool {
-        self.ends_word(byte) && !(self.decimal_comma && byte == Some(b','))
+    pub(super) fn ends_real(&self, byte: Option<u8>) -> bool {
+        self.ends_non_real(byte) && !(self.decimal_comma && byte == Some(b','))
     }
 }
 
 /// Truncates a string to the length of its variable, and reports whether characters were lost.
-pub(super) fn fitted(text: &[u8], length: Option<u32>) -> (Option<Value>, Option<Loss>) {
+pub(super) fn truncated_string(text: &[u8], length: Option<u32>) -> (Option<Value>, Option<Loss>) {
     match length {
         Some(length) if text.len() > length as usize => {
             let (retained_text, cut) = text.split_at(length as usize);
-            let loss = cut.iter().any(|&byte| byte != b' ').then_some(Loss::Cut);
-            (Some(Value::text(retained_text)), loss)
+            let loss = cut.iter().any(|&byte| byte != b' ').then_some(Loss::Truncated);
+            (Some(Value::from_text(retained_text)), loss)
         }
-        _ => (Some(Value::text(text)), None),
+        _ => (Some(Value::from_text(text)), None),
     }
 }

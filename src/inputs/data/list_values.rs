@@ -1,9 +1,9 @@
 //! Scans the values of list-directed input: the syntax of each type, and the end of a value.
 
 use super::cursor::Cursor;
-use super::list::{ListReader, PartResult, ReadEnd, Unread, fitted, is_separator};
+use super::list::{ListReader, PartResult, ReadEnd, SkippedInput, is_separator, truncated_string};
 use super::number::{self, NumberFault};
-use super::scanned::{FaultKind, Field, Loss};
+use super::scanned::{Field, Loss, ValueFaultKind};
 use crate::expression::Value;
 
 /// The largest repeat count.
@@ -16,29 +16,29 @@ impl ListReader {
         let count = std::str::from_utf8(digits).ok().and_then(|digits| digits.parse::<u32>().ok());
         match count {
             Some(count @ 1..=MAX_REPEATS) => {
-                self.repeat = count;
+                self.pending_repeats = count;
                 Ok(())
             }
-            _ => Err(ReadEnd::Bad(FaultKind::Repeat)),
+            _ => Err(ReadEnd::Invalid(ValueFaultKind::InvalidRepeatCount)),
         }
     }
 
-    pub(super) fn integer(&mut self, cursor: &mut Cursor<'_>, kind: u8) -> PartResult<Field> {
+    pub(super) fn read_integer(&mut self, cursor: &mut Cursor<'_>, kind: u8) -> PartResult<Field> {
         let mut from = 0;
         match cursor.peek() {
             Some(b'+' | b'-') => {}
             Some(b'0'..=b'9') => {
-                self.digits(cursor);
+                self.take_digits(cursor);
                 match cursor.peek() {
                     Some(b'*') => {
-                        self.take(cursor);
+                        self.take_byte(cursor);
                         self.set_repeat()?;
                         from = self.token.len();
-                        if self.ends_word(cursor.peek()) {
+                        if self.ends_non_real(cursor.peek()) {
                             return self.null(cursor);
                         }
                     }
-                    byte if self.ends_word(byte) => {
+                    byte if self.ends_non_real(byte) => {
                         return self.convert_integer(cursor, from, kind);
                     }
                     _ => return self.malformed(cursor),
@@ -48,13 +48,13 @@ impl ListReader {
             _ => return self.malformed(cursor),
         }
         if matches!(cursor.peek(), Some(b'+' | b'-')) {
-            self.take(cursor);
+            self.take_byte(cursor);
         }
-        if self.digits(cursor) == 0 {
+        if self.take_digits(cursor) == 0 {
             return self.malformed(cursor);
         }
         let next = cursor.peek();
-        if !self.ends_word(next) {
+        if !self.ends_non_real(next) {
             return self.malformed(cursor);
         }
         self.convert_integer(cursor, from, kind)
@@ -64,97 +64,97 @@ impl ListReader {
         let text = &self.token[from..];
         let is_negative = text.first() == Some(&b'-');
         let digits = text.strip_prefix(b"-").or(text.strip_prefix(b"+")).unwrap_or(text);
-        let value = number::integer(digits, is_negative, kind);
-        self.separator(cursor);
+        let value = number::parse_integer(digits, is_negative, kind);
+        self.skip_separator(cursor);
         match value {
             Ok(value) => Ok(self.field(Some(Value::Integer(value)))),
-            Err(_) => Err(ReadEnd::Bad(FaultKind::Overflow)),
+            Err(_) => Err(ReadEnd::Invalid(ValueFaultKind::Overflow)),
         }
     }
 
-    pub(super) fn real(&mut self, cursor: &mut Cursor<'_>, kind: u8) -> PartResult<Field> {
+    pub(super) fn read_real(&mut self, cursor: &mut Cursor<'_>, kind: u8) -> PartResult<Field> {
         let mut from = 0;
         match cursor.peek() {
             Some(b'0'..=b'9') => {
-                self.digits(cursor);
+                self.take_digits(cursor);
                 if cursor.peek() == Some(b'*') {
-                    self.take(cursor);
+                    self.take_byte(cursor);
                     self.set_repeat()?;
                     from = self.token.len();
-                    if self.ends_word(cursor.peek()) {
+                    if self.ends_non_real(cursor.peek()) {
                         return self.null(cursor);
                     }
-                    self.real_text(cursor, from)?;
+                    self.read_real_text(cursor, from)?;
                 } else {
-                    self.mantissa(cursor, true)?;
+                    self.read_mantissa(cursor, true)?;
                 }
             }
-            byte if self.ends_value(byte) => return self.null(cursor),
-            _ => self.real_text(cursor, from)?,
+            byte if self.ends_real(byte) => return self.null(cursor),
+            _ => self.read_real_text(cursor, from)?,
         }
-        if !self.ends_value(cursor.peek()) {
+        if !self.ends_real(cursor.peek()) {
             return self.malformed(cursor);
         }
         let (value, loss) = self.convert_real(from, kind, cursor)?;
-        self.separator(cursor);
-        Ok(Field { value: number::real_value(value, kind), place: self.start, loss })
+        self.skip_separator(cursor);
+        Ok(Field { value: number::real_value(value, kind), position: self.start, loss })
     }
 
     /// Reads an optional sign, followed by a number, an infinity or a NaN.
-    fn real_text(&mut self, cursor: &mut Cursor<'_>, from: usize) -> PartResult<()> {
+    fn read_real_text(&mut self, cursor: &mut Cursor<'_>, from: usize) -> PartResult<()> {
         if matches!(cursor.peek(), Some(b'+' | b'-')) {
-            self.take(cursor);
+            self.take_byte(cursor);
         }
         match cursor.peek() {
             Some(b'0'..=b'9') => {
-                self.digits(cursor);
-                self.mantissa(cursor, true)
+                self.take_digits(cursor);
+                self.read_mantissa(cursor, true)
             }
-            Some(b'.') => self.mantissa(cursor, false),
-            Some(b',') if self.decimal_comma => self.mantissa(cursor, false),
-            Some(b'i' | b'I' | b'n' | b'N') => self.named(cursor, from),
+            Some(b'.') => self.read_mantissa(cursor, false),
+            Some(b',') if self.decimal_comma => self.read_mantissa(cursor, false),
+            Some(b'i' | b'I' | b'n' | b'N') => self.read_infinity_or_nan(cursor, from),
             _ => self.malformed(cursor),
         }
     }
 
     /// Reads the rest of a number after its integer digits.
-    fn mantissa(&mut self, cursor: &mut Cursor<'_>, has_digits: bool) -> PartResult<()> {
+    fn read_mantissa(&mut self, cursor: &mut Cursor<'_>, has_digits: bool) -> PartResult<()> {
         let mut has_digits = has_digits;
         let point = cursor.peek();
         if point == Some(b'.') || (point == Some(b',') && self.decimal_comma) {
             cursor.advance();
             self.token.push(b'.');
-            has_digits |= self.digits(cursor) > 0;
+            has_digits |= self.take_digits(cursor) > 0;
         }
         match cursor.peek() {
             Some(b'e' | b'E' | b'd' | b'D' | b'q' | b'Q') => {
                 cursor.advance();
                 self.token.push(b'e');
                 if matches!(cursor.peek(), Some(b'+' | b'-')) {
-                    self.take(cursor);
+                    self.take_byte(cursor);
                 }
             }
             Some(b'+' | b'-') => {
                 self.token.push(b'e');
-                self.take(cursor);
+                self.take_byte(cursor);
             }
             _ if has_digits => return Ok(()),
             _ => {
-                return if self.ends_value(cursor.peek()) || cursor.peek() == Some(b')') {
+                return if self.ends_real(cursor.peek()) || cursor.peek() == Some(b')') {
                     Ok(())
                 } else {
                     self.malformed(cursor)
                 };
             }
         }
-        self.is_no_name = self.digits(cursor) == 0;
-        if self.is_no_name { self.malformed(cursor) } else { Ok(()) }
+        self.cannot_be_name = self.take_digits(cursor) == 0;
+        if self.cannot_be_name { self.malformed(cursor) } else { Ok(()) }
     }
 
     /// Reads INF, INFINITY, NAN or NAN(…).
-    fn named(&mut self, cursor: &mut Cursor<'_>, from: usize) -> PartResult<()> {
+    fn read_infinity_or_nan(&mut self, cursor: &mut Cursor<'_>, from: usize) -> PartResult<()> {
         while matches!(cursor.peek(), Some(byte) if byte.is_ascii_alphabetic()) {
-            self.take(cursor);
+            self.take_byte(cursor);
         }
         let text = self.token[from..].to_ascii_lowercase();
         let text = text.strip_prefix(b"-").or(text.strip_prefix(b"+")).unwrap_or(&text).to_vec();
@@ -173,7 +173,7 @@ impl ListReader {
                 Ok(())
             }
             _ => {
-                self.is_no_name = true;
+                self.cannot_be_name = true;
                 self.malformed(cursor)
             }
         }
@@ -186,28 +186,28 @@ impl ListReader {
         kind: u8,
         cursor: &mut Cursor<'_>,
     ) -> PartResult<(Option<f64>, Option<Loss>)> {
-        match number::real(&self.token[from..], kind) {
+        match number::parse_real(&self.token[from..], kind) {
             Ok(value) => {
                 let text = &self.token[from..];
                 let loss = value.filter(|value| number::is_overflow(*value, text)).map(|_| Loss::Infinite);
                 Ok((value, loss))
             }
             Err(NumberFault::Malformed | NumberFault::Overflow) => {
-                self.is_no_name = true;
-                self.separator(cursor);
-                Err(ReadEnd::Bad(FaultKind::Malformed))
+                self.cannot_be_name = true;
+                self.skip_separator(cursor);
+                Err(ReadEnd::Invalid(ValueFaultKind::Malformed))
             }
         }
     }
 
     /// Reads a repeat count before a logical or complex value. A repeated null value such as `3*` ends the item.
-    fn repeat_count(&mut self, cursor: &mut Cursor<'_>) -> PartResult<()> {
+    fn read_repeat_count(&mut self, cursor: &mut Cursor<'_>) -> PartResult<()> {
         match cursor.peek() {
             Some(b'0'..=b'9') => {
-                self.digits_of_count(cursor)?;
+                self.read_count_digits(cursor)?;
                 if cursor.peek() != Some(b'*') {
                     let fault = match self.malformed(cursor) {
-                        Err(ReadEnd::Bad(_)) => Err(ReadEnd::Bad(FaultKind::Repeat)),
+                        Err(ReadEnd::Invalid(_)) => Err(ReadEnd::Invalid(ValueFaultKind::InvalidRepeatCount)),
                         fault => fault,
                     };
                     // The runtime skips a line from here, whether or not the current one ends here.
@@ -216,90 +216,90 @@ impl ListReader {
                     }
                     return fault;
                 }
-                self.take(cursor);
+                self.take_byte(cursor);
                 self.set_repeat()?;
-                self.is_no_name = self.in_namelist && cursor.peek() == Some(b'!');
+                self.cannot_be_name = self.in_namelist && cursor.peek() == Some(b'!');
                 if is_separator(cursor.peek()) { self.null(cursor) } else { Ok(()) }
             }
-            byte if self.ends_word(byte) => self.null(cursor),
+            byte if self.ends_non_real(byte) => self.null(cursor),
             _ => Ok(()),
         }
     }
 
     /// Reads the digits of a repeat count, and stops if the count becomes too large.
-    fn digits_of_count(&mut self, cursor: &mut Cursor<'_>) -> PartResult<()> {
+    fn read_count_digits(&mut self, cursor: &mut Cursor<'_>) -> PartResult<()> {
         let mut count = 0;
         while let Some(byte @ b'0'..=b'9') = cursor.peek() {
-            self.take(cursor);
+            self.take_byte(cursor);
             count = 10 * count + u32::from(byte - b'0');
             if count > MAX_REPEATS {
-                return Err(ReadEnd::Bad(FaultKind::Repeat));
+                return Err(ReadEnd::Invalid(ValueFaultKind::InvalidRepeatCount));
             }
         }
         Ok(())
     }
 
-    pub(super) fn logical(&mut self, cursor: &mut Cursor<'_>) -> PartResult<Field> {
-        self.repeat_count(cursor)?;
+    pub(super) fn read_logical(&mut self, cursor: &mut Cursor<'_>) -> PartResult<Field> {
+        self.read_repeat_count(cursor)?;
         let has_point = cursor.peek() == Some(b'.');
         if has_point {
-            self.take(cursor);
+            self.take_byte(cursor);
         }
         let value = match cursor.peek() {
             Some(b't' | b'T') => true,
             Some(b'f' | b'F') => false,
             _ => return self.malformed(cursor),
         };
-        self.take(cursor);
+        self.take_byte(cursor);
         let is_word = !has_point && !is_separator(cursor.peek());
-        while !self.ends_word(cursor.peek()) {
-            self.take(cursor);
+        while !self.ends_non_real(cursor.peek()) {
+            self.take_byte(cursor);
         }
         if is_word && !self.in_namelist {
             // After `true`, the runtime consumes any one character as the whole separator.
-            self.met_line_end = matches!(cursor.peek(), None | Some(b'\n'));
+            self.saw_line_end = matches!(cursor.peek(), None | Some(b'\n'));
             cursor.advance();
         } else {
-            self.separator(cursor);
+            self.skip_separator(cursor);
         }
         Ok(self.field(Some(Value::Logical(value))))
     }
 
-    pub(super) fn complex(&mut self, cursor: &mut Cursor<'_>, kind: u8) -> PartResult<Field> {
-        self.repeat_count(cursor)?;
+    pub(super) fn read_complex(&mut self, cursor: &mut Cursor<'_>, kind: u8) -> PartResult<Field> {
+        self.read_repeat_count(cursor)?;
         if cursor.peek() != Some(b'(') {
             return self.malformed(cursor);
         }
-        self.take(cursor);
-        let (re, first) = self.part(cursor, kind)?;
+        self.take_byte(cursor);
+        let (re, first) = self.read_complex_part(cursor, kind)?;
         let between = if self.decimal_comma { b';' } else { b',' };
         if cursor.peek() != Some(between) {
             return self.malformed(cursor);
         }
-        self.take(cursor);
-        let (im, second) = self.part(cursor, kind)?;
+        self.take_byte(cursor);
+        let (im, second) = self.read_complex_part(cursor, kind)?;
         if cursor.peek() != Some(b')') {
             return self.malformed(cursor);
         }
-        self.take(cursor);
+        self.take_byte(cursor);
         if !is_separator(cursor.peek()) {
             return self.malformed(cursor);
         }
-        self.separator(cursor);
+        self.skip_separator(cursor);
         let value = re.zip(im).map(|(re, im)| Value::Complex(re, im, kind));
-        Ok(Field { value, place: self.start, loss: first.or(second) })
+        Ok(Field { value, position: self.start, loss: first.or(second) })
     }
 
     /// Reads the real or imaginary part of a complex value, with the blanks and line ends around it.
-    fn part(&mut self, cursor: &mut Cursor<'_>, kind: u8) -> PartResult<(Option<f64>, Option<Loss>)> {
+    fn read_complex_part(&mut self, cursor: &mut Cursor<'_>, kind: u8) -> PartResult<(Option<f64>, Option<Loss>)> {
         self.skip_blanks_and_lines(cursor);
         let from = self.token.len();
-        self.real_text(cursor, from)?;
+        self.read_real_text(cursor, from)?;
         let next = cursor.peek();
         if !is_separator(next) && next != Some(b')') {
             return self.malformed(cursor);
         }
-        let part = number::real(&self.token[from..], kind);
+        let part = number::parse_real(&self.token[from..], kind);
         let Ok(value) = part else { return self.malformed(cursor) };
         let loss = value.filter(|value| number::is_overflow(*value, &self.token[from..])).map(|_| Loss::Infinite);
         self.skip_blanks_and_lines(cursor);
@@ -313,18 +313,18 @@ impl ListReader {
         }
     }
 
-    pub(super) fn character(&mut self, cursor: &mut Cursor<'_>, length: Option<u32>) -> PartResult<Field> {
+    pub(super) fn read_character(&mut self, cursor: &mut Cursor<'_>, length: Option<u32>) -> PartResult<Field> {
         let mut from = 0;
         let mut quote = None;
         match cursor.peek() {
             Some(b'0'..=b'9') => {
-                self.digits(cursor);
+                self.take_digits(cursor);
                 if cursor.peek() == Some(b'*') {
-                    self.take(cursor);
+                    self.take_byte(cursor);
                     self.set_repeat()?;
                     from = self.token.len();
                     match cursor.peek() {
-                        None => return Err(ReadEnd::End),
+                        None => return Err(ReadEnd::EndOfFile),
                         byte @ Some(b'\'' | b'"') => quote = byte,
                         byte if is_separator(byte) => return self.null(cursor),
                         _ => {}
@@ -337,17 +337,17 @@ impl ListReader {
         }
         let Some(quote) = quote else {
             while !is_separator(cursor.peek()) {
-                self.take(cursor);
+                self.take_byte(cursor);
             }
-            self.separator(cursor);
-            let (value, loss) = fitted(&self.token[from..], length);
-            return Ok(Field { value, place: self.start, loss });
+            self.skip_separator(cursor);
+            let (value, loss) = truncated_string(&self.token[from..], length);
+            return Ok(Field { value, position: self.start, loss });
         };
-        self.quoted_text(cursor, from, quote, length)
+        self.read_quoted_string(cursor, from, quote, length)
     }
 
     /// Reads a quoted string. Characters that do not fit into the variable are dropped.
-    fn quoted_text(
+    fn read_quoted_string(
         &mut self,
         cursor: &mut Cursor<'_>,
         from: usize,
@@ -374,22 +374,22 @@ impl ListReader {
                 keeps_blank_only &= byte == b' ';
             }
         }
-        if !self.ends_word(cursor.peek()) {
-            self.unread = Unread::Character;
-            self.is_no_name = true;
-            return Err(ReadEnd::Bad(FaultKind::Malformed));
+        if !self.ends_non_real(cursor.peek()) {
+            self.input_to_skip = SkippedInput::Character;
+            self.cannot_be_name = true;
+            return Err(ReadEnd::Invalid(ValueFaultKind::Malformed));
         }
         let is_end = cursor.peek().is_none();
-        self.separator(cursor);
+        self.skip_separator(cursor);
         if is_end {
-            self.met_line_end = true;
+            self.saw_line_end = true;
         }
-        let (value, mut loss) = fitted(&self.token[from..], length);
+        let (value, mut loss) = truncated_string(&self.token[from..], length);
         if !keeps_blank_only {
-            loss = Some(Loss::Cut);
+            loss = Some(Loss::Truncated);
         }
         // For an unterminated string, only the missing quote is worth reporting.
         let loss = loss.filter(|_| is_closed);
-        Ok(Field { value, place: self.start, loss })
+        Ok(Field { value, position: self.start, loss })
     }
 }

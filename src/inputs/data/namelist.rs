@@ -3,8 +3,8 @@
 
 use super::cursor::{Cursor, DataPosition};
 use super::list::{ListReader, is_separator};
-use super::namelist_names::{NameAhead, NameFault, NameMeaning, NamelistVariable, name_ahead, read_name};
-use super::scanned::{Fault, FaultKind, Scanned, quoted};
+use super::namelist_names::{NameFault, NameTargets, NamelistVariable, PeekedName, peek_name, read_name};
+use super::scanned::{Scanned, ValueFault, ValueFaultKind, text_for_message};
 use crate::expression::DataType;
 
 /// The variable, array element or substring to which a namelist value is assigned.
@@ -13,7 +13,7 @@ pub struct NamelistElement {
     /// The index of the variable in the namelist group.
     pub variable: usize,
     /// The index of the element in array element order, if it is known.
-    pub number: Option<usize>,
+    pub element_index: Option<usize>,
     /// The substring range, if any: its first and last character, from 1.
     pub substring: Option<(usize, usize)>,
 }
@@ -25,13 +25,13 @@ pub enum NamelistEvent {
     Value(NamelistElement, Scanned),
     /// An invalid value that the runtime skips without an error, because a name or the end of the group follows the
     /// value. The next event is a null value.
-    Ignored(usize, Fault),
+    Ignored(usize, ValueFault),
     /// A name that is not in the group.
     UnknownName(DataPosition, String),
     /// A subscript that is out of bounds, or a parenthesis after a scalar.
     Subscript(usize, DataPosition, String),
     /// More values than a variable has elements.
-    TooMany(usize, DataPosition, String),
+    TooManyValues(usize, DataPosition, String),
     /// Text that is neither a name nor a value.
     Malformed(DataPosition, String),
 }
@@ -44,16 +44,16 @@ pub enum GroupEnd {
     /// The file ended before the group began.
     Missing,
     /// The file ended inside of the group.
-    Open,
+    Unclosed,
 }
 
 /// The I/O condition (error or end of file) that the runtime raises for an invalid group.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Fails {
+pub enum IoCondition {
     /// An error.
     Error,
     /// End of file, because the runtime searches for a name and finds none.
-    End,
+    EndOfFile,
 }
 
 /// The result of reading a namelist group.
@@ -62,7 +62,7 @@ pub struct GroupRead {
     /// How the group ended.
     pub end: GroupEnd,
     /// The I/O condition (error or end of file) that the runtime raises at the first fault, if any.
-    pub fails: Option<Fails>,
+    pub io_condition: Option<IoCondition>,
 }
 
 /// The maximum number of bytes of lookahead for a name after a value.
@@ -77,16 +77,16 @@ pub fn read_group(
     on_event: &mut dyn FnMut(NamelistEvent),
 ) -> GroupRead {
     if !find_group(cursor, group) {
-        return GroupRead { end: GroupEnd::Missing, fails: None };
+        return GroupRead { end: GroupEnd::Missing, io_condition: None };
     }
-    let list = ListReader::of_namelist(decimal_comma);
+    let list = ListReader::for_namelist(decimal_comma);
     let mut reader =
-        GroupReader { cursor, list, variables, meet: on_event, preceding: Preceding::Nothing, fails: None };
-    let is_closed = reader.objects();
-    let failure = reader.fails;
+        GroupReader { cursor, list, variables, on_event, preceding: Preceding::Nothing, io_condition: None };
+    let is_closed = reader.read_assignments();
+    let failure = reader.io_condition;
     // If the file ends on the group's last line without a newline, the runtime reports end of file.
     let is_complete = cursor.skip_line() && is_closed;
-    GroupRead { end: if is_complete { GroupEnd::Complete } else { GroupEnd::Open }, fails: failure }
+    GroupRead { end: if is_complete { GroupEnd::Complete } else { GroupEnd::Unclosed }, io_condition: failure }
 }
 
 /// Finds the start of a namelist group and moves past the group's name.
@@ -98,9 +98,9 @@ fn find_group(cursor: &mut Cursor<'_>, group: &str) -> bool {
             }
             b'&' | b'$' => {
                 let is_named = group.bytes().enumerate().all(|(index, expected)| {
-                    cursor.ahead(index).is_some_and(|byte| byte.to_ascii_lowercase() == expected)
+                    cursor.peek_at(index).is_some_and(|byte| byte.to_ascii_lowercase() == expected)
                 });
-                let preceding = cursor.ahead(group.len());
+                let preceding = cursor.peek_at(group.len());
                 if is_named && (is_separator(preceding) || preceding == Some(b'!')) {
                     cursor.skip(group.len());
                     return true;
@@ -116,11 +116,11 @@ struct GroupReader<'g, 'r> {
     cursor: &'g mut Cursor<'r>,
     list: ListReader,
     variables: &'g [NamelistVariable],
-    meet: &'g mut dyn FnMut(NamelistEvent),
+    on_event: &'g mut dyn FnMut(NamelistEvent),
     /// The kind of input that precedes the next word.
     preceding: Preceding,
     /// The I/O condition (error or end of file) that the runtime raises at the first fault, if any.
-    fails: Option<Fails>,
+    io_condition: Option<IoCondition>,
 }
 
 /// The kind of input that precedes a word in a namelist group.
@@ -136,23 +136,23 @@ enum Preceding {
 impl GroupReader<'_, '_> {
     /// Reports an event.
     fn emit(&mut self, event: NamelistEvent) {
-        self.fails.get_or_insert(Fails::Error);
-        (self.meet)(event);
+        self.io_condition.get_or_insert(IoCondition::Error);
+        (self.on_event)(event);
     }
 
     /// Records the I/O condition for the first fault. The runtime reads the next word as a name, so the condition is
     /// end of file if the file ends inside that word, and an error otherwise.
-    fn note_fault(&mut self) {
-        let end = if name_ahead(self.cursor, 0).is_none() { Fails::End } else { Fails::Error };
-        self.fails.get_or_insert(end);
+    fn record_io_condition(&mut self) {
+        let end = if peek_name(self.cursor, 0).is_none() { IoCondition::EndOfFile } else { IoCondition::Error };
+        self.io_condition.get_or_insert(end);
     }
 
     /// Reads names and values up to the end of the group. Returns false if the file ends first.
-    fn objects(&mut self) -> bool {
-        self.list.separator(self.cursor);
+    fn read_assignments(&mut self) -> bool {
+        self.list.skip_separator(self.cursor);
         while !self.list.is_complete() {
-            self.list.separator(self.cursor);
-            let is_open = !self.list.is_complete() && self.list.met_line_end;
+            self.list.skip_separator(self.cursor);
+            let is_open = !self.list.is_complete() && self.list.saw_line_end;
             if is_open && !self.list.finish_separator(self.cursor) {
                 return false;
             }
@@ -166,12 +166,12 @@ impl GroupReader<'_, '_> {
                     break;
                 }
                 Some(b'&' | b'$') => {
-                    self.end();
+                    self.consume_terminator();
                     break;
                 }
                 Some(b'?') => self.cursor.advance(),
                 Some(_) => {
-                    if !self.object() {
+                    if !self.read_assignment() {
                         return false;
                     }
                 }
@@ -181,11 +181,11 @@ impl GroupReader<'_, '_> {
     }
 
     /// Consumes the terminator `&end` or `$end`.
-    fn end(&mut self) {
-        let position = self.cursor.place();
-        let is_end = (1..)
-            .zip(b"end")
-            .all(|(offset, letter)| self.cursor.ahead(offset).is_some_and(|byte| byte.to_ascii_lowercase() == *letter));
+    fn consume_terminator(&mut self) {
+        let position = self.cursor.position();
+        let is_end = (1..).zip(b"end").all(|(offset, letter)| {
+            self.cursor.peek_at(offset).is_some_and(|byte| byte.to_ascii_lowercase() == *letter)
+        });
         if is_end {
             self.cursor.skip(4);
         } else {
@@ -204,33 +204,33 @@ impl GroupReader<'_, '_> {
             text.push(byte);
             self.cursor.advance();
         }
-        quoted(&text)
+        text_for_message(&text)
     }
 
     /// Reads a variable name and the values assigned to it. Returns false if the file ends first.
-    fn object(&mut self) -> bool {
-        let next_name = name_ahead(self.cursor, 0);
+    fn read_assignment(&mut self) -> bool {
+        let next_name = peek_name(self.cursor, 0);
         let is_name = next_name.as_ref().is_some_and(|name| {
             is_name_start(name.text.bytes().next().unwrap_or(b' '))
-                && (is_known(self.variables, &name.text) || self.is_assigned(name.first))
+                && (is_known_name(self.variables, &name.text) || self.is_followed_by_equals(name.first))
         });
         let first = next_name.as_ref().map_or(0, |name| name.first);
         if !is_name {
-            self.surplus(first);
+            self.skip_surplus_value(first);
             return true;
         }
-        let position = self.cursor.place_of(first);
+        let position = self.cursor.position_ahead(first);
         let word = self.word_ahead(first);
         let targets = match read_name(self.cursor, self.variables) {
             Ok(targets) => targets,
-            Err(NameFault::End) => return false,
+            Err(NameFault::EndOfFile) => return false,
             Err(fault) => {
-                self.faulty(fault, position, word);
+                self.report_invalid_name(fault, position, word);
                 return true;
             }
         };
-        self.list.separator(self.cursor);
-        if !self.list.is_complete() && self.list.met_line_end && !self.list.finish_separator(self.cursor) {
+        self.list.skip_separator(self.cursor);
+        if !self.list.is_complete() && self.list.saw_line_end && !self.list.finish_separator(self.cursor) {
             return false;
         }
         if self.list.is_complete() {
@@ -241,31 +241,31 @@ impl GroupReader<'_, '_> {
             return true;
         }
         self.cursor.advance();
-        self.values(&targets);
+        self.read_values(&targets);
         self.preceding = targets.runs.last().map_or(Preceding::Nothing, |run| Preceding::Values(run.variable));
         true
     }
 
     /// Reports an invalid variable name and moves past the `=` that follows it.
-    fn faulty(&mut self, fault: NameFault, position: DataPosition, word: String) {
+    fn report_invalid_name(&mut self, fault: NameFault, position: DataPosition, word: String) {
         self.emit(match fault {
             NameFault::Unknown(path) => {
                 let root = path.split('%').next().unwrap_or_default();
-                let is_known = is_known(self.variables, root);
+                let is_known = is_known_name(self.variables, root);
                 NamelistEvent::UnknownName(position, if is_known { path } else { word.clone() })
             }
             NameFault::Subscript(variable, fault_position, text) => {
                 NamelistEvent::Subscript(variable, fault_position, text)
             }
             NameFault::Malformed(fault_position) => NamelistEvent::Malformed(fault_position, "(".to_owned()),
-            NameFault::End => return,
+            NameFault::EndOfFile => return,
         });
-        if self.cursor.place() <= position {
+        if self.cursor.position() <= position {
             self.skip_separators();
             self.cursor.skip(word.len());
         }
         let mut offset = 0;
-        while let Some(byte) = self.cursor.ahead(offset) {
+        while let Some(byte) = self.cursor.peek_at(offset) {
             match byte {
                 b'=' => {
                     self.cursor.skip(offset + 1);
@@ -275,27 +275,27 @@ impl GroupReader<'_, '_> {
                 _ => offset += 1,
             }
         }
-        self.list.drop_pending();
+        self.list.drop_pending_repeats();
         self.preceding = Preceding::Fault;
     }
 
     /// Skips a surplus value, for which the variable has no element left. Only the first surplus value is reported.
-    fn surplus(&mut self, first: usize) {
-        self.note_fault();
+    fn skip_surplus_value(&mut self, first: usize) {
+        self.record_io_condition();
         self.cursor.skip(first);
         self.skip_separators();
-        let position = self.cursor.place();
+        let position = self.cursor.position();
         let text = self.word_ahead(0);
         match std::mem::replace(&mut self.preceding, Preceding::Fault) {
-            Preceding::Values(variable) => self.emit(NamelistEvent::TooMany(variable, position, text)),
+            Preceding::Values(variable) => self.emit(NamelistEvent::TooManyValues(variable, position, text)),
             Preceding::Nothing => self.emit(NamelistEvent::Malformed(position, text)),
             Preceding::Fault => {}
         }
         match self.cursor.peek() {
             None | Some(b'/' | b'&' | b'$') => {}
             Some(b'\'' | b'"') => {
-                self.list.fresh(self.cursor, DataType::Character(None));
-                self.list.drop_pending();
+                self.list.read_new_value(self.cursor, DataType::Character(None));
+                self.list.drop_pending_repeats();
             }
             Some(_) => {
                 self.skip_word();
@@ -310,23 +310,25 @@ impl GroupReader<'_, '_> {
     }
 
     /// Reads the values after `=`, up to the next name.
-    fn values(&mut self, targets: &NameMeaning) {
-        let Some(first) = targets.runs.first().filter(|_| targets.is_endless) else { return self.fill(targets, false) };
+    fn read_values(&mut self, targets: &NameTargets) {
+        let Some(first) = targets.runs.first().filter(|_| targets.is_unbounded) else {
+            return self.fill_elements(targets, false);
+        };
         loop {
-            let start = self.cursor.place();
-            self.fill(targets, true);
-            if self.cursor.place() == start || !self.is_value_next(self.variables[first.variable].data_type) {
+            let start = self.cursor.position();
+            self.fill_elements(targets, true);
+            if self.cursor.position() == start || !self.is_value_next(self.variables[first.variable].data_type) {
                 break;
             }
         }
     }
 
     /// Reads values for the array elements that a name denotes. `has_more` is true if further elements may follow.
-    fn fill(&mut self, targets: &NameMeaning, has_more: bool) {
+    fn fill_elements(&mut self, targets: &NameTargets, has_more: bool) {
         for (index, run) in targets.runs.iter().enumerate() {
             let is_last = index + 1 == targets.runs.len() && !has_more;
-            self.list.drop_pending();
-            if index > 0 && self.list.met_line_end && !self.list.is_complete() {
+            self.list.drop_pending_repeats();
+            if index > 0 && self.list.saw_line_end && !self.list.is_complete() {
                 self.list.finish_separator(self.cursor);
             }
             self.list.skip_blanks(self.cursor);
@@ -338,9 +340,12 @@ impl GroupReader<'_, '_> {
                 {
                     break;
                 }
-                let element =
-                    NamelistElement { variable: run.variable, number: number.flatten(), substring: targets.substring };
-                let is_repeated = self.list.pending() > 0;
+                let element = NamelistElement {
+                    variable: run.variable,
+                    element_index: number.flatten(),
+                    substring: targets.substring,
+                };
+                let is_repeated = self.list.pending_repeats() > 0;
                 let declared_type = self.variables[run.variable].data_type;
                 let is_text = matches!(declared_type, DataType::Character(_));
                 // The runtime leaves a value that is not a string for the next component.
@@ -353,63 +358,63 @@ impl GroupReader<'_, '_> {
                     }
                     _ => declared_type,
                 };
-                let scanned = self.value(run.variable, data_type, is_repeated);
-                (self.meet)(NamelistEvent::Value(element, scanned));
+                let scanned = self.read_value(run.variable, data_type, is_repeated);
+                (self.on_event)(NamelistEvent::Value(element, scanned));
                 // Without bounds, further repetitions cannot be wrong, and there may be millions of them.
                 if is_repeated && run.elements.is_none() {
-                    self.list.drop_pending();
+                    self.list.drop_pending_repeats();
                 }
             }
-            if self.list.pending() > 0 {
-                let position = self.cursor.place();
-                self.list.drop_pending();
-                self.emit(NamelistEvent::TooMany(run.variable, position, String::new()));
+            if self.list.pending_repeats() > 0 {
+                let position = self.cursor.position();
+                self.list.drop_pending_repeats();
+                self.emit(NamelistEvent::TooManyValues(run.variable, position, String::new()));
             }
         }
     }
 
     /// Returns whether a value comes next, rather than a name or the end of the group.
     fn is_value_next(&mut self, data_type: DataType) -> bool {
-        if self.list.pending() > 0 {
+        if self.list.pending_repeats() > 0 {
             return true;
         }
         if self.list.is_complete() {
             return false;
         }
-        if self.list.met_line_end && !self.list.finish_separator(self.cursor) {
+        if self.list.saw_line_end && !self.list.finish_separator(self.cursor) {
             return false;
         }
         let is_end = self.list.is_complete() || matches!(self.cursor.peek(), None | Some(b'&' | b'$'));
         !is_end && !self.is_name_ahead(data_type)
     }
 
-    fn value(&mut self, variable: usize, data_type: DataType, is_repeated: bool) -> Scanned {
+    fn read_value(&mut self, variable: usize, data_type: DataType, is_repeated: bool) -> Scanned {
         if is_repeated {
-            return self.list.item(self.cursor, data_type);
+            return self.list.read_item(self.cursor, data_type);
         }
         if matches!(data_type, DataType::Character(_)) && !self.is_text_next() {
-            return Scanned::Bad(self.unquoted());
+            return Scanned::Invalid(self.unquoted_string_fault());
         }
         if self.cursor.peek() == Some(b'!') {
             // The runtime treats a comment as a null value.
-            self.list.separator(self.cursor);
+            self.list.skip_separator(self.cursor);
             return Scanned::Null;
         }
-        if self.is_word_of_a_name(data_type) {
-            self.note_fault();
+        if self.must_be_name(data_type) {
+            self.record_io_condition();
         }
-        let scanned = self.list.fresh(self.cursor, data_type);
-        if scanned == Scanned::End {
-            self.fails.get_or_insert(Fails::End);
+        let scanned = self.list.read_new_value(self.cursor, data_type);
+        if scanned == Scanned::EndOfFile {
+            self.io_condition.get_or_insert(IoCondition::EndOfFile);
         }
-        let Scanned::Bad(fault) = &scanned else { return scanned };
-        if fault.kind != FaultKind::Malformed || self.list.is_no_name {
-            self.fails.get_or_insert(Fails::Error);
-        } else if let Some(end) = self.failure_after() {
-            self.fails.get_or_insert(end);
+        let Scanned::Invalid(fault) = &scanned else { return scanned };
+        if fault.kind != ValueFaultKind::Malformed || self.list.cannot_be_name {
+            self.io_condition.get_or_insert(IoCondition::Error);
+        } else if let Some(end) = self.io_condition_after_value() {
+            self.io_condition.get_or_insert(end);
         } else {
-            self.list.drop_pending();
-            (self.meet)(NamelistEvent::Ignored(variable, fault.clone()));
+            self.list.drop_pending_repeats();
+            (self.on_event)(NamelistEvent::Ignored(variable, fault.clone()));
             return Scanned::Null;
         }
         self.list.recover(self.cursor);
@@ -418,46 +423,46 @@ impl GroupReader<'_, '_> {
 
     /// Returns the I/O condition that the runtime raises for the invalid value just read. Returns `None` if a variable
     /// name or the end of the group comes next.
-    fn failure_after(&mut self) -> Option<Fails> {
-        let offset = self.separators_ahead();
-        if matches!(self.cursor.ahead(offset), Some(b'/' | b'&' | b'$')) {
+    fn io_condition_after_value(&mut self) -> Option<IoCondition> {
+        let offset = self.offset_after_separators();
+        if matches!(self.cursor.peek_at(offset), Some(b'/' | b'&' | b'$')) {
             return None;
         }
-        match name_ahead(self.cursor, offset) {
-            None => Some(Fails::End),
-            Some(next_name) if is_known(self.variables, &next_name.text) => None,
-            Some(_) => Some(Fails::Error),
+        match peek_name(self.cursor, offset) {
+            None => Some(IoCondition::EndOfFile),
+            Some(next_name) if is_known_name(self.variables, &next_name.text) => None,
+            Some(_) => Some(IoCondition::Error),
         }
     }
 
     /// Looks ahead, and returns the offset of the first byte after the next value separators.
-    fn separators_ahead(&mut self) -> usize {
-        let mut offset = self.blanks_ahead(0);
+    fn offset_after_separators(&mut self) -> usize {
+        let mut offset = self.offset_after_blanks(0);
         let mut has_comma = false;
         let mut is_line_end = false;
-        match self.cursor.ahead(offset) {
+        match self.cursor.peek_at(offset) {
             Some(b',') if self.list.decimal_comma => {}
             Some(b',' | b';') => {
                 has_comma = true;
-                offset = self.blanks_ahead(offset + 1);
-                is_line_end = self.cursor.ahead(offset) == Some(b'\n');
+                offset = self.offset_after_blanks(offset + 1);
+                is_line_end = self.cursor.peek_at(offset) == Some(b'\n');
             }
             Some(b'!') => {
-                offset = self.line_ahead(offset);
+                offset = self.next_line_offset(offset);
                 is_line_end = true;
             }
-            Some(b'\n') => offset = self.lines_ahead(offset),
+            Some(b'\n') => offset = self.offset_after_blank_lines(offset),
             _ => {}
         }
         while is_line_end {
-            offset = self.blanks_ahead(offset);
-            match self.cursor.ahead(offset) {
+            offset = self.offset_after_blanks(offset);
+            match self.cursor.peek_at(offset) {
                 Some(b',') if !has_comma => {
-                    offset = self.blanks_ahead(offset + 1);
-                    is_line_end = self.cursor.ahead(offset) == Some(b'\n');
+                    offset = self.offset_after_blanks(offset + 1);
+                    is_line_end = self.cursor.peek_at(offset) == Some(b'\n');
                 }
                 Some(b'\n') => offset += 1,
-                Some(b'!') => offset = self.line_ahead(offset),
+                Some(b'!') => offset = self.next_line_offset(offset),
                 _ => is_line_end = false,
             }
         }
@@ -465,28 +470,28 @@ impl GroupReader<'_, '_> {
     }
 
     /// Looks ahead from `offset`, and returns the offset of the first byte after any blanks, line ends and comments.
-    fn lines_ahead(&mut self, mut offset: usize) -> usize {
+    fn offset_after_blank_lines(&mut self, mut offset: usize) -> usize {
         loop {
-            offset = self.blanks_ahead(offset);
-            match self.cursor.ahead(offset) {
+            offset = self.offset_after_blanks(offset);
+            match self.cursor.peek_at(offset) {
                 Some(b'\n') => offset += 1,
-                Some(b'!') => offset = self.line_ahead(offset),
+                Some(b'!') => offset = self.next_line_offset(offset),
                 _ => return offset,
             }
         }
     }
 
     /// Looks ahead from `offset`, and returns the offset of the first byte that is not a blank.
-    fn blanks_ahead(&mut self, mut offset: usize) -> usize {
-        while matches!(self.cursor.ahead(offset), Some(b' ' | b'\t' | b'\r')) {
+    fn offset_after_blanks(&mut self, mut offset: usize) -> usize {
+        while matches!(self.cursor.peek_at(offset), Some(b' ' | b'\t' | b'\r')) {
             offset += 1;
         }
         offset
     }
 
     /// Looks ahead from `offset`, and returns the offset at which the next line starts.
-    fn line_ahead(&mut self, mut offset: usize) -> usize {
-        while let Some(byte) = self.cursor.ahead(offset) {
+    fn next_line_offset(&mut self, mut offset: usize) -> usize {
+        while let Some(byte) = self.cursor.peek_at(offset) {
             offset += 1;
             if byte == b'\n' {
                 break;
@@ -502,25 +507,25 @@ impl GroupReader<'_, '_> {
     }
 
     /// Returns the fault for an unquoted value of a character variable.
-    fn unquoted(&mut self) -> Fault {
-        self.note_fault();
-        let position = self.cursor.place();
+    fn unquoted_string_fault(&mut self) -> ValueFault {
+        self.record_io_condition();
+        let position = self.cursor.position();
         let text = self.skip_word();
-        self.list.separator(self.cursor);
-        Fault { place: position, text, kind: FaultKind::Malformed }
+        self.list.skip_separator(self.cursor);
+        ValueFault { position, text, kind: ValueFaultKind::Malformed }
     }
 
     /// Returns the word that begins `first` bytes ahead.
     fn word_ahead(&mut self, first: usize) -> String {
         let mut text = Vec::new();
         let is_word_byte = |byte: &u8| !is_separator(Some(*byte)) && !matches!(byte, b'=' | b'!');
-        while let Some(byte) = self.cursor.ahead(first + text.len()).filter(is_word_byte) {
+        while let Some(byte) = self.cursor.peek_at(first + text.len()).filter(is_word_byte) {
             text.push(byte);
             if text.len() >= MAX_NAME_LENGTH {
                 break;
             }
         }
-        quoted(&text)
+        text_for_message(&text)
     }
 
     /// Returns whether a name and `=` come next, rather than a value.
@@ -528,24 +533,24 @@ impl GroupReader<'_, '_> {
         let Some(first) = self.cursor.peek().filter(|&byte| is_name_start(byte)) else { return false };
         let may_be_value = match data_type {
             DataType::Logical(_) => matches!(first, b't' | b'T' | b'f' | b'F'),
-            DataType::Real(_) => !self.is_word_of_a_name(data_type),
+            DataType::Real(_) => !self.must_be_name(data_type),
             DataType::Integer(_) | DataType::Complex(_) | DataType::Character(_) => false,
         };
         if may_be_value && matches!(data_type, DataType::Logical(_)) {
             // The runtime looks for `=` only after one word.
             let end = (0..MAX_NAME_LENGTH).find(|&offset| {
-                matches!(self.cursor.ahead(offset), Some(b'=')) || is_separator(self.cursor.ahead(offset))
+                matches!(self.cursor.peek_at(offset), Some(b'=')) || is_separator(self.cursor.peek_at(offset))
             });
-            let next = end.map(|end| self.lines_ahead(end));
-            return next.is_some_and(|next| self.cursor.ahead(next) == Some(b'='));
+            let next = end.map(|end| self.offset_after_blank_lines(end));
+            return next.is_some_and(|next| self.cursor.peek_at(next) == Some(b'='));
         }
-        let is_known = |next_name: NameAhead| is_known(self.variables, &next_name.text);
-        self.is_assigned(0) || (!may_be_value && name_ahead(self.cursor, 0).is_some_and(is_known))
+        let is_known = |next_name: PeekedName| is_known_name(self.variables, &next_name.text);
+        self.is_followed_by_equals(0) || (!may_be_value && peek_name(self.cursor, 0).is_some_and(is_known))
     }
 
     /// Returns whether a real is expected but the input continues with letters other than `inf`, `infinity` or `nan`.
     /// Such letters must be a variable name.
-    fn is_word_of_a_name(&mut self, data_type: DataType) -> bool {
+    fn must_be_name(&mut self, data_type: DataType) -> bool {
         let letters = self.letters_ahead();
         let is_number = matches!(letters.as_str(), "" | "inf" | "infinity" | "nan");
         matches!(data_type, DataType::Real(_)) && !is_number
@@ -554,18 +559,18 @@ impl GroupReader<'_, '_> {
     /// Returns the next letters, in lower case.
     fn letters_ahead(&mut self) -> String {
         let mut text = String::new();
-        while let Some(byte) = self.cursor.ahead(text.len()).filter(u8::is_ascii_alphabetic) {
+        while let Some(byte) = self.cursor.peek_at(text.len()).filter(u8::is_ascii_alphabetic) {
             text.push(char::from(byte.to_ascii_lowercase()));
         }
         text
     }
 
     /// Returns whether the word `first` bytes ahead is followed by `=`, possibly after subscripts and components.
-    fn is_assigned(&mut self, first: usize) -> bool {
+    fn is_followed_by_equals(&mut self, first: usize) -> bool {
         let mut offset = first;
         let mut depth = 0;
         while offset < first + MAX_NAME_LENGTH {
-            match self.cursor.ahead(offset) {
+            match self.cursor.peek_at(offset) {
                 Some(b'(') => depth += 1,
                 Some(b')') => depth -= 1,
                 Some(byte) if is_name_character(byte) || byte == b'%' => {}
@@ -574,13 +579,13 @@ impl GroupReader<'_, '_> {
             }
             offset += 1;
         }
-        offset = self.lines_ahead(offset);
-        depth == 0 && self.cursor.ahead(offset) == Some(b'=')
+        offset = self.offset_after_blank_lines(offset);
+        depth == 0 && self.cursor.peek_at(offset) == Some(b'=')
     }
 }
 
 /// Returns whether a variable or structure of the group has this name.
-fn is_known(variables: &[NamelistVariable], name: &str) -> bool {
+fn is_known_name(variables: &[NamelistVariable], name: &str) -> bool {
     variables.iter().any(|variable| variable.name.split('%').next() == Some(name))
 }
 

@@ -33,7 +33,7 @@ pub(super) struct Triplet {
     step: Option<i64>,
     is_section: bool,
     /// Whether the subscript extends to the end of the dimension although it has no colon.
-    is_open: bool,
+    is_open_ended: bool,
 }
 
 /// The indices that a subscript selects in one dimension: the first, the last, and the step.
@@ -56,14 +56,14 @@ pub(super) struct ElementRun {
 
 /// The elements that a name in a namelist file denotes, such as `a(2:4)` or `grid`.
 #[derive(Clone, Debug, Default)]
-pub(super) struct NameMeaning {
+pub(super) struct NameTargets {
     /// The sequences of consecutive elements, in the order in which they receive values.
     pub runs: Vec<ElementRun>,
     /// The substring range of each element, if any: its first and last character, from 1.
     pub substring: Option<(usize, usize)>,
     /// Whether `runs` describes one element of an array of structures whose size is unknown. The runs may then repeat
     /// any number of times.
-    pub is_endless: bool,
+    pub is_unbounded: bool,
 }
 
 /// A fault in a variable name in a namelist file.
@@ -76,11 +76,11 @@ pub(super) enum NameFault {
     /// The text is not a valid name.
     Malformed(DataPosition),
     /// The file ends inside the name.
-    End,
+    EndOfFile,
 }
 
 /// A name that was found by lookahead, without its subscripts.
-pub(super) struct NameAhead {
+pub(super) struct PeekedName {
     /// The name's letters in lower case, without the separators between them.
     pub text: String,
     /// The offset of the name's first letter.
@@ -91,10 +91,10 @@ pub(super) struct NameAhead {
 
 /// Peeks at the name that begins `from` bytes ahead. Like the runtime, this skips separators inside the name. Returns
 /// `None` if the file ends inside the name.
-pub(super) fn name_ahead(cursor: &mut Cursor<'_>, from: usize) -> Option<NameAhead> {
-    let mut name = NameAhead { text: String::new(), first: from, end: from };
+pub(super) fn peek_name(cursor: &mut Cursor<'_>, from: usize) -> Option<PeekedName> {
+    let mut name = PeekedName { text: String::new(), first: from, end: from };
     loop {
-        let byte = cursor.ahead(name.end)?;
+        let byte = cursor.peek_at(name.end)?;
         let is_end = matches!(byte, b'=' | b' ' | b'\t' | b'(' | b'%');
         if (is_end && name.end > from) || name.end > from + MAX_NAME_LENGTH {
             return Some(name);
@@ -114,13 +114,13 @@ pub(super) fn name_ahead(cursor: &mut Cursor<'_>, from: usize) -> Option<NameAhe
 /// # Errors
 ///
 /// When the name is faulty. The cursor is then at the fault.
-pub(super) fn read_name(cursor: &mut Cursor<'_>, variables: &[NamelistVariable]) -> Result<NameMeaning, NameFault> {
+pub(super) fn read_name(cursor: &mut Cursor<'_>, variables: &[NamelistVariable]) -> Result<NameTargets, NameFault> {
     let mut path = String::new();
     let mut ranges: Vec<Option<Vec<Triplet>>> = Vec::new();
-    let mut targets = NameMeaning::default();
+    let mut targets = NameTargets::default();
     let mut is_array = false;
     loop {
-        let next_name = name_ahead(cursor, 0).ok_or(NameFault::End)?;
+        let next_name = peek_name(cursor, 0).ok_or(NameFault::EndOfFile)?;
         let full_name = format!("{path}{}", next_name.text);
         let Some(node) = NamelistNode::from_variables(variables, &full_name, ranges.len()) else {
             return Err(NameFault::Unknown(full_name));
@@ -128,7 +128,7 @@ pub(super) fn read_name(cursor: &mut Cursor<'_>, variables: &[NamelistVariable])
         cursor.skip(next_name.end);
         let mut subscripts = None;
         if cursor.peek() == Some(b'(') && node.rank > 0 {
-            subscripts = Some(node.triplets(cursor, &variables[node.variable])?);
+            subscripts = Some(node.read_triplets(cursor, &variables[node.variable])?);
         }
         let has_several = match &subscripts {
             None => node.rank > 0,
@@ -138,7 +138,7 @@ pub(super) fn read_name(cursor: &mut Cursor<'_>, variables: &[NamelistVariable])
             }),
         };
         if has_several && std::mem::replace(&mut is_array, true) {
-            return Err(NameFault::Subscript(node.variable, cursor.place(), full_name));
+            return Err(NameFault::Subscript(node.variable, cursor.position(), full_name));
         }
         ranges.push(subscripts);
         if cursor.peek() == Some(b'%') && !node.is_leaf {
@@ -146,16 +146,16 @@ pub(super) fn read_name(cursor: &mut Cursor<'_>, variables: &[NamelistVariable])
             path = format!("{full_name}%");
             continue;
         }
-        let position = cursor.place();
+        let position = cursor.position();
         match cursor.peek() {
             Some(b'%') => return Err(NameFault::Unknown(full_name)),
-            Some(b'(') => match node.length(variables) {
-                Some(length) => targets.substring = Some(substring(cursor, node.variable, length)?),
+            Some(b'(') => match node.character_length(variables) {
+                Some(length) => targets.substring = Some(read_substring_range(cursor, node.variable, length)?),
                 None => return Err(NameFault::Subscript(node.variable, position, "(".to_owned())),
             },
             _ => {}
         }
-        expand(variables, &full_name, &ranges, &mut targets);
+        expand_name(variables, &full_name, &ranges, &mut targets);
         return Ok(targets);
     }
 }
@@ -167,25 +167,25 @@ struct NamelistNode {
     is_leaf: bool,
     rank: usize,
     /// The index of this node's first dimension among all dimensions of the namelist variable `variable`.
-    dimension: usize,
+    first_dimension: usize,
 }
 
 impl NamelistNode {
     fn from_variables(variables: &[NamelistVariable], path: &str, depth: usize) -> Option<NamelistNode> {
-        let variable = variables.iter().position(|candidate| is_part(&candidate.name, path))?;
+        let variable = variables.iter().position(|candidate| is_within_path(&candidate.name, path))?;
         let declaration = &variables[variable];
         let dimension = declaration.dimensions.iter().take(depth).sum();
         let rank = declaration.dimensions.get(depth).copied().unwrap_or(0);
-        Some(NamelistNode { variable, is_leaf: declaration.name == path, rank, dimension })
+        Some(NamelistNode { variable, is_leaf: declaration.name == path, rank, first_dimension: dimension })
     }
 
     /// Returns the bounds of the node's dimensions.
     fn bounds<'v>(&self, variable: &'v NamelistVariable) -> &'v [Option<(i64, i64)>] {
-        &variable.bounds[self.dimension..self.dimension + self.rank]
+        &variable.bounds[self.first_dimension..self.first_dimension + self.rank]
     }
 
     /// Returns the length of a character variable (`u32::MAX` if unknown), or `None` for any other node.
-    fn length(&self, variables: &[NamelistVariable]) -> Option<u32> {
+    fn character_length(&self, variables: &[NamelistVariable]) -> Option<u32> {
         match variables[self.variable].data_type {
             DataType::Character(length) if self.is_leaf => Some(length.unwrap_or(u32::MAX)),
             _ => None,
@@ -193,17 +193,17 @@ impl NamelistNode {
     }
 
     /// Reads the subscripts of all the node's dimensions.
-    fn triplets(&self, cursor: &mut Cursor<'_>, variable: &NamelistVariable) -> Result<Vec<Triplet>, NameFault> {
-        let bracket = cursor.place();
+    fn read_triplets(&self, cursor: &mut Cursor<'_>, variable: &NamelistVariable) -> Result<Vec<Triplet>, NameFault> {
+        let bracket = cursor.position();
         cursor.advance();
         let mut triplets = Vec::with_capacity(self.rank);
         for dimension in 0..self.rank {
-            let (triplet, closing) = triplet(cursor, bracket)?;
+            let (triplet, closing) = read_triplet(cursor, bracket)?;
             let is_last = dimension + 1 == self.rank;
             if (closing == b')') != is_last {
                 return Err(NameFault::Subscript(self.variable, bracket, "(".to_owned()));
             }
-            if let Some(bounds) = variable.bounds[self.dimension + dimension] {
+            if let Some(bounds) = variable.bounds[self.first_dimension + dimension] {
                 triplet.check(bounds).map_err(|(text, position)| {
                     NameFault::Subscript(self.variable, position.unwrap_or(bracket), text)
                 })?;
@@ -216,7 +216,7 @@ impl NamelistNode {
 }
 
 /// Returns whether `path` is the variable `name` or a structure that contains it, as `grid` contains `grid%nx`.
-fn is_part(name: &str, path: &str) -> bool {
+fn is_within_path(name: &str, path: &str) -> bool {
     name.strip_prefix(path).is_some_and(|rest| rest.is_empty() || rest.starts_with('%'))
 }
 
@@ -227,11 +227,11 @@ fn skip_blanks(cursor: &mut Cursor<'_>) {
 }
 
 /// Reads a subscript and the comma or parenthesis that ends it.
-fn triplet(cursor: &mut Cursor<'_>, bracket: DataPosition) -> Result<(Triplet, u8), NameFault> {
+fn read_triplet(cursor: &mut Cursor<'_>, bracket: DataPosition) -> Result<(Triplet, u8), NameFault> {
     let malformed = || NameFault::Malformed(bracket);
     let mut triplet = Triplet::default();
     for part in 0..3 {
-        let (number, closing) = subscript_number(cursor, bracket)?;
+        let (number, closing) = read_subscript_number(cursor, bracket)?;
         let is_closed = matches!(closing, b',' | b')');
         let is_missing = number.is_none();
         if is_missing && ((part == 0 && closing != b':') || part == 2 || (part == 1 && closing == b':')) {
@@ -245,7 +245,7 @@ fn triplet(cursor: &mut Cursor<'_>, bracket: DataPosition) -> Result<(Triplet, u
         triplet.is_section |= closing == b':';
         if is_closed {
             // The runtime treats a blank after an index as a colon.
-            triplet.is_open = part > 0 && triplet.end.is_none();
+            triplet.is_open_ended = part > 0 && triplet.end.is_none();
             return Ok((triplet, closing));
         }
     }
@@ -253,19 +253,19 @@ fn triplet(cursor: &mut Cursor<'_>, bracket: DataPosition) -> Result<(Triplet, u
 }
 
 /// Reads an optional number and its terminator: `:`, `,`, `)` or a blank.
-fn subscript_number(
+fn read_subscript_number(
     cursor: &mut Cursor<'_>,
     bracket: DataPosition,
 ) -> Result<(Option<(i64, DataPosition)>, u8), NameFault> {
     skip_blanks(cursor);
-    let position = cursor.place();
+    let position = cursor.position();
     let mut text = String::new();
     if let Some(sign @ (b'+' | b'-')) = cursor.peek() {
         cursor.advance();
         text.push(char::from(sign));
     }
     loop {
-        let byte = cursor.next_byte().ok_or(NameFault::End)?;
+        let byte = cursor.next_byte().ok_or(NameFault::EndOfFile)?;
         let number = || text.parse().ok().map(|value| (value, position));
         match byte {
             b'0'..=b'9' if text.len() <= MAX_DIGITS => text.push(char::from(byte)),
@@ -307,7 +307,7 @@ impl Triplet {
         let start = self.start.map_or(lowest, |first_index| first_index.0);
         let end = match self.end {
             Some((end, _)) => end,
-            None if self.is_section || self.is_open || is_expanded => highest,
+            None if self.is_section || self.is_open_ended || is_expanded => highest,
             None => start,
         };
         Indices { start, end, step: self.step.unwrap_or(1) }
@@ -315,18 +315,18 @@ impl Triplet {
 
     /// Returns the indices that the triplet denotes, unless they depend on bounds that are unknown.
     fn known_indices(&self, bounds: Option<(i64, i64)>, is_expanded: bool) -> Option<Indices> {
-        let has_end = self.end.is_some() || !(self.is_section || self.is_open || is_expanded);
+        let has_end = self.end.is_some() || !(self.is_section || self.is_open_ended || is_expanded);
         let is_explicit = self.start.is_some() && has_end && self.step != Some(0);
         bounds.or(is_explicit.then_some((0, 0))).map(|bounds| self.indices(bounds, is_expanded))
     }
 }
 
 /// Reads a substring range.
-fn substring(cursor: &mut Cursor<'_>, variable: usize, length: u32) -> Result<(usize, usize), NameFault> {
-    let bracket = cursor.place();
+fn read_substring_range(cursor: &mut Cursor<'_>, variable: usize, length: u32) -> Result<(usize, usize), NameFault> {
+    let bracket = cursor.position();
     let subscript_fault = |text: String| NameFault::Subscript(variable, bracket, text);
     cursor.advance();
-    let (triplet, closing) = triplet(cursor, bracket)?;
+    let (triplet, closing) = read_triplet(cursor, bracket)?;
     if !triplet.is_section || closing != b')' {
         return Err(subscript_fault("(".to_owned()));
     }
@@ -341,28 +341,33 @@ fn substring(cursor: &mut Cursor<'_>, variable: usize, length: u32) -> Result<(u
 
 /// Adds to `targets` the elements that a name with subscripts denotes. The elements of an array of structures are
 /// listed one after the other, each with its components in order. The first subscript varies fastest.
-fn expand(variables: &[NamelistVariable], path: &str, subscripts: &[Option<Vec<Triplet>>], targets: &mut NameMeaning) {
+fn expand_name(
+    variables: &[NamelistVariable],
+    path: &str,
+    subscripts: &[Option<Vec<Triplet>>],
+    targets: &mut NameTargets,
+) {
     let mut budget = MAX_ELEMENTS;
-    let mut expansion = NameExpansion { variables, path, given: subscripts, targets, room: &mut budget };
+    let mut expansion = NameExpansion { variables, path, subscripts, targets, remaining_elements: &mut budget };
     let root = path.split('%').next().unwrap_or(path);
-    expansion.node(root, 0, &mut Vec::new());
+    expansion.add_elements(root, 0, &mut Vec::new());
 }
 
 struct NameExpansion<'e> {
     variables: &'e [NamelistVariable],
     path: &'e str,
-    given: &'e [Option<Vec<Triplet>>],
-    targets: &'e mut NameMeaning,
-    room: &'e mut usize,
+    subscripts: &'e [Option<Vec<Triplet>>],
+    targets: &'e mut NameTargets,
+    remaining_elements: &'e mut usize,
 }
 
 impl NameExpansion<'_> {
     /// Adds the elements of one variable or structure. `indices` are the subscripts of the enclosing structures.
-    fn node(&mut self, name: &str, depth: usize, indices: &mut Vec<i64>) {
+    fn add_elements(&mut self, name: &str, depth: usize, indices: &mut Vec<i64>) {
         let Some(node) = NamelistNode::from_variables(self.variables, name, depth) else { return };
         let variable = &self.variables[node.variable];
         let bounds = node.bounds(variable);
-        let triplets = self.given.get(depth).and_then(Option::as_deref);
+        let triplets = self.subscripts.get(depth).and_then(Option::as_deref);
         let is_expanded =
             node.is_leaf && triplets.is_some_and(|triplets| triplets.iter().all(|triplet| !triplet.is_section));
         let range = |dimension: usize| match triplets {
@@ -370,17 +375,17 @@ impl NameExpansion<'_> {
             None => bounds[dimension].map(|(start, end)| Indices { start, end, step: 1 }),
         };
         let tuples = match (0..node.rank).map(range).collect::<Option<Vec<Indices>>>() {
-            Some(ranges) => tuples(&ranges, self.room),
+            Some(ranges) => index_combinations(&ranges, self.remaining_elements),
             None if node.is_leaf => {
                 return self.targets.runs.push(ElementRun { variable: node.variable, elements: None });
             }
             None => {
-                self.targets.is_endless = true;
+                self.targets.is_unbounded = true;
                 vec![vec![0; node.rank]]
             }
         };
         if node.is_leaf {
-            let number = |tuple: &Vec<i64>| element(&variable.bounds, &[indices.as_slice(), tuple].concat());
+            let number = |tuple: &Vec<i64>| element_index(&variable.bounds, &[indices.as_slice(), tuple].concat());
             let elements = Some(tuples.iter().map(number).collect());
             self.targets.runs.push(ElementRun { variable: node.variable, elements });
             return;
@@ -390,7 +395,7 @@ impl NameExpansion<'_> {
             let outer_count = indices.len();
             indices.extend(tuple);
             for component in &components {
-                self.node(component, depth + 1, indices);
+                self.add_elements(component, depth + 1, indices);
             }
             indices.truncate(outer_count);
         }
@@ -402,7 +407,7 @@ impl NameExpansion<'_> {
         for variable in self.variables {
             let Some(rest) = variable.name.strip_prefix(name).and_then(|rest| rest.strip_prefix('%')) else { continue };
             let component = format!("{name}%{}", rest.split('%').next().unwrap_or(rest));
-            let is_selected = is_part(self.path, &component) || is_part(&component, self.path);
+            let is_selected = is_within_path(self.path, &component) || is_within_path(&component, self.path);
             if is_selected && component_paths.last() != Some(&component) {
                 component_paths.push(component);
             }
@@ -413,7 +418,7 @@ impl NameExpansion<'_> {
 
 /// Returns all combinations of the indices in `ranges`, with the first index varying fastest. `budget` limits their
 /// number.
-fn tuples(ranges: &[Indices], budget: &mut usize) -> Vec<Vec<i64>> {
+fn index_combinations(ranges: &[Indices], budget: &mut usize) -> Vec<Vec<i64>> {
     let mut combinations = Vec::new();
     let mut tuple: Vec<i64> = ranges.iter().map(|range| range.start).collect();
     let is_in_range =
@@ -439,7 +444,7 @@ fn tuples(ranges: &[Indices], budget: &mut usize) -> Vec<Vec<i64>> {
 }
 
 /// Returns an element's index in array element order, or `None` if the bounds are unknown.
-fn element(bounds: &[Option<(i64, i64)>], indices: &[i64]) -> Option<usize> {
+fn element_index(bounds: &[Option<(i64, i64)>], indices: &[i64]) -> Option<usize> {
     let (mut number, mut stride) = (0usize, 1usize);
     for (bounds, index) in bounds.iter().zip(indices) {
         let (lower, upper) = (*bounds)?;

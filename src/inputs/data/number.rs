@@ -16,7 +16,7 @@ pub(super) enum NumberFault {
 /// # Errors
 ///
 /// When the value does not fit into that kind.
-pub(super) fn integer(digits: &[u8], is_negative: bool, kind: u8) -> Result<i128, NumberFault> {
+pub(super) fn parse_integer(digits: &[u8], is_negative: bool, kind: u8) -> Result<i128, NumberFault> {
     let largest = DataType::largest_integer(kind);
     let mut value: i128 = 0;
     for digit in digits {
@@ -38,7 +38,7 @@ pub(super) fn integer(digits: &[u8], is_negative: bool, kind: u8) -> Result<i128
 /// # Errors
 ///
 /// When the text is not a number.
-pub(super) fn real(text: &[u8], kind: u8) -> Result<Option<f64>, NumberFault> {
+pub(super) fn parse_real(text: &[u8], kind: u8) -> Result<Option<f64>, NumberFault> {
     let text = std::str::from_utf8(text).map_err(|_| NumberFault::Malformed)?;
     let value = match kind {
         4 => text.parse::<f32>().map(f64::from),

@@ -11,9 +11,9 @@ pub enum Scanned {
     /// A null value, which leaves the variable unchanged.
     Null,
     /// Text that is not a valid value of the type.
-    Bad(Fault),
+    Invalid(ValueFault),
     /// The end of the file.
-    End,
+    EndOfFile,
 }
 
 /// A value that was read, and its position in the data file.
@@ -22,7 +22,7 @@ pub struct Field {
     /// The value, or `None` if `Value` cannot represent its Fortran kind.
     pub value: Option<Value>,
     /// The position of the value's first character, or of the first column if the field is blank.
-    pub place: DataPosition,
+    pub position: DataPosition,
     /// The information that is lost when the value is stored, if any.
     pub loss: Option<Loss>,
 }
@@ -31,42 +31,42 @@ pub struct Field {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Loss {
     /// The text is longer than the variable.
-    Cut,
+    Truncated,
     /// The real number becomes infinite.
     Infinite,
 }
 
 /// An input value that the Fortran runtime rejects.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Fault {
+pub struct ValueFault {
     /// The position of the value's first character.
-    pub place: DataPosition,
+    pub position: DataPosition,
     /// The value's text, truncated if it is long.
     pub text: String,
     /// The kind of fault.
-    pub kind: FaultKind,
+    pub kind: ValueFaultKind,
 }
 
 /// A kind of fault in a value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum FaultKind {
+pub enum ValueFaultKind {
     /// The text does not have the syntax of the item's type.
     Malformed,
     /// The integer is too large for its kind.
     Overflow,
     /// A repeat count that is zero, too large, or not a number.
-    Repeat,
+    InvalidRepeatCount,
     /// A repeated value whose type or kind differs from that of the item.
-    RepeatedType(DataType),
+    RepeatedTypeMismatch(DataType),
 }
 
 /// The maximum number of characters of a value that a message quotes.
-const QUOTED: usize = 60;
+const MAX_QUOTED_LENGTH: usize = 60;
 
 /// Returns the text of a value for a message, truncated if it is long.
-pub fn quoted(bytes: &[u8]) -> String {
-    let text = String::from_utf8_lossy(&bytes[..bytes.len().min(QUOTED)]);
+pub fn text_for_message(bytes: &[u8]) -> String {
+    let text = String::from_utf8_lossy(&bytes[..bytes.len().min(MAX_QUOTED_LENGTH)]);
     let text: String =
         text.chars().map(|character| if character.is_control() { '\u{fffd}' } else { character }).collect();
-    if bytes.len() > QUOTED { format!("{text}…") } else { text }
+    if bytes.len() > MAX_QUOTED_LENGTH { format!("{text}…") } else { text }
 }

@@ -25,7 +25,7 @@ pub(crate) fn elements(data: &Data) -> &[Option<Value>] {
 }
 
 /// Applies a function to a scalar, or to each element of an array.
-pub(crate) fn each(data: Data, function: &impl Fn(&Value) -> Option<Value>) -> Data {
+pub(crate) fn map_elements(data: Data, function: &impl Fn(&Value) -> Option<Value>) -> Data {
     match data {
         Data::Scalar(value) => Data::Scalar(value.as_ref().and_then(function)),
         Data::Array(values) => Data::Array(values.iter().map(|value| value.as_ref().and_then(function)).collect()),
@@ -33,7 +33,7 @@ pub(crate) fn each(data: Data, function: &impl Fn(&Value) -> Option<Value>) -> D
 }
 
 /// Applies a binary function to two values, element by element for arrays.
-pub(crate) fn both(left: Data, right: Data, function: &impl Fn(&Value, &Value) -> Option<Value>) -> Data {
+pub(crate) fn zip_elements(left: Data, right: Data, function: &impl Fn(&Value, &Value) -> Option<Value>) -> Data {
     let pair = |left: &Option<Value>, right: &Option<Value>| function(left.as_ref()?, right.as_ref()?);
     match (left, right) {
         (Data::Scalar(left), Data::Scalar(right)) => Data::Scalar(pair(&left, &right)),
@@ -70,7 +70,7 @@ pub(super) fn rounded(value: f64, kind: u8) -> Value {
 }
 
 /// Applies unary minus.
-pub(crate) fn negative(value: &Value) -> Option<Value> {
+pub(crate) fn negate(value: &Value) -> Option<Value> {
     Some(match value {
         Value::Integer(value) => Value::Integer(-value),
         Value::Real(value, kind) => Value::Real(-value, *kind),
@@ -80,7 +80,7 @@ pub(crate) fn negative(value: &Value) -> Option<Value> {
 }
 
 /// Applies an operator to two values. Returns `None` if the result is not known exactly.
-pub(crate) fn operation(operator: DataOperator, left: &Value, right: &Value) -> Option<Value> {
+pub(crate) fn apply_operator(operator: DataOperator, left: &Value, right: &Value) -> Option<Value> {
     if let (Value::Integer(left), Value::Integer(right)) = (left, right)
         && let Some(value) = integer_operation(operator, *left, *right)
     {

@@ -12,11 +12,11 @@ const MAX_ELEMENTS: usize = 1 << 24;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) struct ReadOrigin {
     /// The value's sequence number among all values read.
-    pub order: u64,
+    pub sequence_number: u64,
     /// The index of the data file.
     pub file: u32,
     /// The value's position in that file.
-    pub place: DataPosition,
+    pub position: DataPosition,
 }
 
 /// The state of a scalar variable or of one array element.
@@ -27,7 +27,7 @@ pub(crate) struct Cell {
     /// The location from which the value was read, if it came from a data file.
     pub origin: Option<ReadOrigin>,
     /// Whether the value violated a condition. The intended value is then unknown.
-    pub is_broken: bool,
+    pub violated_condition: bool,
 }
 
 /// The stored values of one scalar or array variable.
@@ -74,7 +74,7 @@ impl Store {
     }
 
     /// Returns the scalar or array element of `variable` that holds the value read at `origin`.
-    pub(crate) fn find(&mut self, variable: DataVariableId, origin: ReadOrigin) -> Option<&mut Cell> {
+    pub(crate) fn find_by_origin(&mut self, variable: DataVariableId, origin: ReadOrigin) -> Option<&mut Cell> {
         let cells = match self.storage.get_mut(variable.index())? {
             Storage::Scalar(cell) => std::slice::from_mut(cell),
             Storage::Array(cells) => cells.as_mut_slice(),
@@ -125,7 +125,7 @@ impl Store {
 }
 
 /// Returns an element's index in array element order, if the subscripts are within the bounds.
-pub(crate) fn element_number(bounds: &[[Option<i64>; 2]], subscripts: &[i128]) -> Option<usize> {
+pub(crate) fn element_index(bounds: &[[Option<i64>; 2]], subscripts: &[i128]) -> Option<usize> {
     if bounds.len() != subscripts.len() {
         return None;
     }

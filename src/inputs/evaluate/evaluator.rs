@@ -7,8 +7,8 @@
 use camfort_source::limits;
 use smallvec::SmallVec;
 
-use super::arithmetic::{Data, both, each, elements, negative, operation};
-use super::cells::{ReadOrigin, Store, element_number};
+use super::arithmetic::{Data, apply_operator, elements, map_elements, negate, zip_elements};
+use super::cells::{ReadOrigin, Store, element_index};
 use super::functions::{self, substring};
 use super::internal::read_from_text;
 use crate::expression::{DataExpression, DataSubscript, DataType, DataVariable, DataVariableId, Value, type_of};
@@ -22,11 +22,11 @@ pub(crate) struct DataEvaluator<'c> {
     /// The declarations of the program's variables.
     pub variables: &'c [DataVariable],
     /// The known values of the variables.
-    pub cells: &'c Store,
+    pub store: &'c Store,
     /// Whether to use values that have already violated a condition. If false, such values are treated as unknown.
-    pub counts_broken: bool,
+    pub uses_violating_values: bool,
     /// The current values of the counters of the enclosing `DataExpression::All` conditions.
-    pub bound: Option<&'c BoundVariable<'c>>,
+    pub bound_variable: Option<&'c BoundVariable<'c>>,
 }
 
 /// The current value of the counter of a `DataExpression::All` condition.
@@ -43,26 +43,26 @@ impl<'c> DataEvaluator<'c> {
     where
         'c: 'b,
     {
-        DataEvaluator { bound: Some(bound), ..*self }
+        DataEvaluator { bound_variable: Some(bound), ..*self }
     }
 
     /// Returns the current value of a variable, if it is the counter of an enclosing `DataExpression::All` condition.
     fn bound_value(&self, variable: DataVariableId) -> Option<i64> {
-        let mut counters = std::iter::successors(self.bound, |counter| counter.outer);
+        let mut counters = std::iter::successors(self.bound_variable, |counter| counter.outer);
         counters.find(|counter| counter.variable == variable).map(|counter| counter.value)
     }
 
     /// Evaluates a condition, if its value is known.
-    pub(crate) fn truth(&self, condition: &DataExpression) -> Option<bool> {
+    pub(crate) fn evaluate_condition(&self, condition: &DataExpression) -> Option<bool> {
         match condition {
-            DataExpression::And(parts) => self.connected(parts, false),
-            DataExpression::Or(parts) => self.connected(parts, true),
-            DataExpression::Not(operand) => self.truth(operand).map(|value| !value),
+            DataExpression::And(parts) => self.evaluate_connective(parts, false),
+            DataExpression::Or(parts) => self.evaluate_connective(parts, true),
+            DataExpression::Not(operand) => self.evaluate_condition(operand).map(|value| !value),
             DataExpression::All { variable, lower, upper, step, condition } => {
                 let mut result = Some(true);
-                for value in self.range(lower, upper, *step)? {
-                    let bound = BoundVariable { variable: *variable, value, outer: self.bound };
-                    match self.with_bound(&bound).truth(condition) {
+                for value in self.counter_values(lower, upper, *step)? {
+                    let bound = BoundVariable { variable: *variable, value, outer: self.bound_variable };
+                    match self.with_bound(&bound).evaluate_condition(condition) {
                         Some(false) => return Some(false),
                         None => result = None,
                         Some(true) => {}
@@ -70,7 +70,7 @@ impl<'c> DataEvaluator<'c> {
                 }
                 result
             }
-            _ => match self.scalar(condition)? {
+            _ => match self.evaluate_scalar(condition)? {
                 Value::Logical(value) => Some(value),
                 _ => None,
             },
@@ -79,13 +79,13 @@ impl<'c> DataEvaluator<'c> {
 
     /// Returns the values that a counter takes from `lower` to `upper` by `step`. Returns `None` if a bound is unknown
     /// or there are too many values.
-    fn range(
+    fn counter_values(
         &self,
         lower: &DataExpression,
         upper: &DataExpression,
         step: i64,
     ) -> Option<impl Iterator<Item = i64> + use<>> {
-        let (lower, upper) = (self.integer(lower)?, self.integer(upper)?);
+        let (lower, upper) = (self.evaluate_integer(lower)?, self.evaluate_integer(upper)?);
         let count = trip_count(lower, upper, step.into())?;
         let (lower, step) = (i64::try_from(lower).ok()?, step);
         let count = i64::try_from(count).ok().filter(|&count| !limits::exceeds!(i128::from(count), MAX_ELEMENTS))?;
@@ -93,10 +93,10 @@ impl<'c> DataEvaluator<'c> {
     }
 
     /// Evaluates the conjunction of `parts` if `deciding_value` is false, and their disjunction if `deciding_value` is true.
-    fn connected(&self, parts: &[DataExpression], deciding_value: bool) -> Option<bool> {
+    fn evaluate_connective(&self, parts: &[DataExpression], deciding_value: bool) -> Option<bool> {
         let mut result = Some(!deciding_value);
         for part in parts {
-            match self.truth(part) {
+            match self.evaluate_condition(part) {
                 Some(value) if value == deciding_value => return Some(deciding_value),
                 None => result = None,
                 Some(_) => {}
@@ -106,16 +106,16 @@ impl<'c> DataEvaluator<'c> {
     }
 
     /// Evaluates a scalar expression, if its value is known.
-    pub(crate) fn scalar(&self, expression: &DataExpression) -> Option<Value> {
-        match self.data(expression) {
+    pub(crate) fn evaluate_scalar(&self, expression: &DataExpression) -> Option<Value> {
+        match self.evaluate(expression) {
             Data::Scalar(value) => value,
             Data::Array(_) => None,
         }
     }
 
     /// Evaluates an integer expression, if its value is known.
-    pub(crate) fn integer(&self, expression: &DataExpression) -> Option<i128> {
-        match self.scalar(expression)? {
+    pub(crate) fn evaluate_integer(&self, expression: &DataExpression) -> Option<i128> {
+        match self.evaluate_scalar(expression)? {
             Value::Integer(value) => Some(value),
             _ => None,
         }
@@ -126,85 +126,89 @@ impl<'c> DataEvaluator<'c> {
     }
 
     /// Returns the value of an array element, given its index in array element order.
-    fn element(&self, variable: DataVariableId, number: usize) -> Option<Value> {
-        let cell = self.cells.element(variable, number)?;
-        if cell.is_broken && !self.counts_broken { None } else { cell.value.clone() }
+    fn element_value(&self, variable: DataVariableId, number: usize) -> Option<Value> {
+        let cell = self.store.element(variable, number)?;
+        if cell.violated_condition && !self.uses_violating_values { None } else { cell.value.clone() }
     }
 
     /// Returns the index in array element order of the element with the given subscripts, if the subscripts are known.
-    pub(crate) fn element_of(&self, variable: DataVariableId, subscripts: &[DataExpression]) -> Option<usize> {
+    pub(crate) fn element_index(&self, variable: DataVariableId, subscripts: &[DataExpression]) -> Option<usize> {
         let subscripts: Option<SmallVec<[i128; 4]>> =
-            subscripts.iter().map(|subscript| self.integer(subscript)).collect();
-        element_number(self.cells.bounds(variable), &subscripts?)
+            subscripts.iter().map(|subscript| self.evaluate_integer(subscript)).collect();
+        element_index(self.store.bounds(variable), &subscripts?)
     }
 
     /// Returns the indices of the elements that a reference denotes, if they are known.
-    pub(crate) fn element_numbers(&self, reference: &DataExpression) -> Option<Vec<usize>> {
+    pub(crate) fn element_indices(&self, reference: &DataExpression) -> Option<Vec<usize>> {
         match reference {
             DataExpression::Variable(variable) => {
-                let bounds = self.cells.bounds(*variable);
+                let bounds = self.store.bounds(*variable);
                 let count = bounds.iter().try_fold(1usize, |count, bounds| {
                     count.checked_mul(usize::try_from((bounds[1]? - bounds[0]? + 1).max(0)).ok()?)
                 });
                 Some((0..count.filter(|&count| !limits::exceeds!(count as i128, MAX_ELEMENTS))?).collect())
             }
-            DataExpression::Element(variable, subscripts) => Some(vec![self.element_of(*variable, subscripts)?]),
-            DataExpression::Section(variable, subscripts) => self.section(self.cells.bounds(*variable), subscripts),
+            DataExpression::Element(variable, subscripts) => Some(vec![self.element_index(*variable, subscripts)?]),
+            DataExpression::Section(variable, subscripts) => {
+                self.section_indices(self.store.bounds(*variable), subscripts)
+            }
             _ => None,
         }
     }
 
-    fn section(&self, array_bounds: &[[Option<i64>; 2]], subscripts: &[DataSubscript]) -> Option<Vec<usize>> {
+    fn section_indices(&self, array_bounds: &[[Option<i64>; 2]], subscripts: &[DataSubscript]) -> Option<Vec<usize>> {
         if array_bounds.len() != subscripts.len() {
             return None;
         }
         let mut ranges = Vec::new();
         for (subscript, bounds) in subscripts.iter().zip(array_bounds) {
             ranges.push(match subscript {
-                DataSubscript::Index(index) => self.integer(index).map(|index| [index, index, 1])?,
+                DataSubscript::Index(index) => self.evaluate_integer(index).map(|index| [index, index, 1])?,
                 DataSubscript::Range(lower, upper, step) => {
                     let bound = |explicit_bound: &Option<DataExpression>, declared: Option<i64>| match explicit_bound {
-                        Some(expression) => self.integer(expression),
+                        Some(expression) => self.evaluate_integer(expression),
                         None => declared.map(i128::from),
                     };
                     [bound(lower, bounds[0])?, bound(upper, bounds[1])?, bound(step, Some(1))?]
                 }
             });
         }
-        section_numbers(array_bounds, &ranges, MAX_ELEMENTS)
+        section_indices(array_bounds, &ranges, MAX_ELEMENTS)
     }
 
     /// Evaluates an expression of any rank.
-    pub(crate) fn data(&self, expression: &DataExpression) -> Data {
+    pub(crate) fn evaluate(&self, expression: &DataExpression) -> Data {
         match expression {
             DataExpression::Constant(value) => Data::Scalar(Some(value.clone())),
             DataExpression::Variable(variable)
                 if self.variable(*variable).is_some_and(|declaration| declaration.bounds.is_empty()) =>
             {
                 let bound = self.bound_value(*variable).map(|value| Value::Integer(value.into()));
-                Data::Scalar(bound.or_else(|| self.element(*variable, 0)))
+                Data::Scalar(bound.or_else(|| self.element_value(*variable, 0)))
             }
             DataExpression::Variable(variable) | DataExpression::Section(variable, _) => {
-                match self.element_numbers(expression) {
+                match self.element_indices(expression) {
                     Some(numbers) => {
-                        Data::Array(numbers.into_iter().map(|number| self.element(*variable, number)).collect())
+                        Data::Array(numbers.into_iter().map(|number| self.element_value(*variable, number)).collect())
                     }
                     None => Data::Scalar(None),
                 }
             }
             DataExpression::Element(variable, subscripts) => {
-                let number = self.element_of(*variable, subscripts);
-                Data::Scalar(number.and_then(|number| self.element(*variable, number)))
+                let number = self.element_index(*variable, subscripts);
+                Data::Scalar(number.and_then(|number| self.element_value(*variable, number)))
             }
-            DataExpression::Substring(parent, from, to) => Data::Scalar(self.substring(parent, from, to.as_deref())),
+            DataExpression::Substring(parent, from, to) => {
+                Data::Scalar(self.evaluate_substring(parent, from, to.as_deref()))
+            }
             DataExpression::And(_) | DataExpression::Or(_) | DataExpression::All { .. } => {
-                Data::Scalar(self.truth(expression).map(Value::Logical))
+                Data::Scalar(self.evaluate_condition(expression).map(Value::Logical))
             }
-            DataExpression::Not(operand) => each(self.data(operand), &|value| match value {
+            DataExpression::Not(operand) => map_elements(self.evaluate(operand), &|value| match value {
                 Value::Logical(value) => Some(Value::Logical(!value)),
                 _ => None,
             }),
-            DataExpression::Negate(operand) => each(self.data(operand), &negative),
+            DataExpression::Negate(operand) => map_elements(self.evaluate(operand), &negate),
             DataExpression::Binary(operator, left, right) => {
                 let kind = match type_of(expression, self.variables) {
                     Some(DataType::Integer(kind @ (1 | 2))) => kind,
@@ -212,30 +216,37 @@ impl<'c> DataEvaluator<'c> {
                 };
                 // The overflow of short integers depends on the compiler.
                 let is_representable = |value: &Value| match value {
-                    Value::Integer(value) => DataType::integer_of_kind(*value, kind) == *value,
+                    Value::Integer(value) => DataType::wrap_to_kind(*value, kind) == *value,
                     _ => true,
                 };
-                both(self.data(left), self.data(right), &|left, right| {
-                    operation(*operator, left, right).filter(is_representable)
+                zip_elements(self.evaluate(left), self.evaluate(right), &|left, right| {
+                    apply_operator(*operator, left, right).filter(is_representable)
                 })
             }
             DataExpression::Call(name, arguments) => {
-                functions::call(name, arguments.iter().map(|argument| self.data(argument)).collect())
+                functions::evaluate_intrinsic(name, arguments.iter().map(|argument| self.evaluate(argument)).collect())
             }
             DataExpression::Array(parts) => {
-                Data::Array(parts.iter().flat_map(|part| elements(&self.data(part)).to_vec()).collect())
+                Data::Array(parts.iter().flat_map(|part| elements(&self.evaluate(part)).to_vec()).collect())
             }
-            DataExpression::FromText(read) => each(self.data(&read.text), &|text| read_from_text(read, text)),
+            DataExpression::FromText(read) => {
+                map_elements(self.evaluate(&read.text), &|text| read_from_text(read, text))
+            }
             DataExpression::Unknown => Data::Scalar(None),
         }
     }
 
-    fn substring(&self, parent: &DataExpression, from: &DataExpression, to: Option<&DataExpression>) -> Option<Value> {
+    fn evaluate_substring(
+        &self,
+        parent: &DataExpression,
+        from: &DataExpression,
+        to: Option<&DataExpression>,
+    ) -> Option<Value> {
         let to = match to {
-            Some(to) => Some(self.integer(to)?),
+            Some(to) => Some(self.evaluate_integer(to)?),
             None => None,
         };
-        substring(&self.scalar(parent)?, self.integer(from)?, to)
+        substring(&self.evaluate_scalar(parent)?, self.evaluate_integer(from)?, to)
     }
 
     /// Returns the origin of the value to blame for a false condition: the most recently read value that makes it
@@ -244,15 +255,15 @@ impl<'c> DataEvaluator<'c> {
         match condition {
             // One false part makes the conjunction false.
             DataExpression::And(parts) => {
-                let broken = parts.iter().filter(|part| self.truth(part) == Some(false));
+                let broken = parts.iter().filter(|part| self.evaluate_condition(part) == Some(false));
                 broken.filter_map(|part| self.witness(part)).min()
             }
             DataExpression::All { variable, lower, upper, step, condition } => {
-                let broken = self.range(lower, upper, *step)?.find(|&value| {
-                    let bound = BoundVariable { variable: *variable, value, outer: self.bound };
-                    self.with_bound(&bound).truth(condition) == Some(false)
+                let broken = self.counter_values(lower, upper, *step)?.find(|&value| {
+                    let bound = BoundVariable { variable: *variable, value, outer: self.bound_variable };
+                    self.with_bound(&bound).evaluate_condition(condition) == Some(false)
                 });
-                let bound = BoundVariable { variable: *variable, value: broken?, outer: self.bound };
+                let bound = BoundVariable { variable: *variable, value: broken?, outer: self.bound_variable };
                 self.with_bound(&bound).witness(condition)
             }
             DataExpression::Call(name, arguments) if name == "all" => self.element_witness(arguments.first()?),
@@ -263,11 +274,11 @@ impl<'c> DataEvaluator<'c> {
     /// Finds the first false element of a logical array expression, and returns the origin of the most recently read
     /// value in that element.
     fn element_witness(&self, mask: &DataExpression) -> Option<ReadOrigin> {
-        let Data::Array(elements) = self.data(mask) else { return self.last_origin(mask) };
+        let Data::Array(elements) = self.evaluate(mask) else { return self.last_origin(mask) };
         let broken = elements.iter().position(|element| *element == Some(Value::Logical(false)))?;
         let single = mask.replaced(&|part| match part {
             DataExpression::Variable(variable) | DataExpression::Section(variable, _) => {
-                let numbers = self.element_numbers(part).filter(|numbers| numbers.len() == elements.len())?;
+                let numbers = self.element_indices(part).filter(|numbers| numbers.len() == elements.len())?;
                 let subscripts = self.subscripts(*variable, *numbers.get(broken)?)?;
                 Some(DataExpression::Element(*variable, subscripts))
             }
@@ -280,7 +291,7 @@ impl<'c> DataEvaluator<'c> {
     fn subscripts(&self, variable: DataVariableId, number: usize) -> Option<Vec<DataExpression>> {
         let mut left = i64::try_from(number).ok()?;
         let mut subscripts = Vec::new();
-        for bounds in self.cells.bounds(variable) {
+        for bounds in self.store.bounds(variable) {
             let lower = bounds[0]?;
             match bounds[1] {
                 Some(upper) if upper >= lower => {
@@ -302,21 +313,21 @@ impl<'c> DataEvaluator<'c> {
                 let numbers = match self.variable(*variable) {
                     _ if self.bound_value(*variable).is_some() => Vec::new(),
                     Some(declaration) if declaration.bounds.is_empty() => vec![0],
-                    _ => self.element_numbers(expression).unwrap_or_default(),
+                    _ => self.element_indices(expression).unwrap_or_default(),
                 };
-                numbers.iter().filter_map(|&number| self.cells.element(*variable, number)?.origin).max()
+                numbers.iter().filter_map(|&number| self.store.element(*variable, number)?.origin).max()
             }
             _ => None,
         };
         let mut last = own_origin;
-        expression.each_part(&mut |part| last = last.max(self.last_origin(part)));
+        expression.for_each_operand(&mut |part| last = last.max(self.last_origin(part)));
         last
     }
 }
 
 /// Returns the indices in array element order of a section, given the first value, last value and step of each
 /// subscript. Returns `None` if the section is out of bounds or has more than `limit` elements.
-pub(crate) fn section_numbers(bounds: &[[Option<i64>; 2]], ranges: &[[i128; 3]], limit: i128) -> Option<Vec<usize>> {
+pub(crate) fn section_indices(bounds: &[[Option<i64>; 2]], ranges: &[[i128; 3]], limit: i128) -> Option<Vec<usize>> {
     let mut indices: Vec<Vec<i128>> = vec![Vec::new()];
     for &[first, last, step] in ranges {
         let count = trip_count(first, last, step)?;
@@ -327,7 +338,7 @@ pub(crate) fn section_numbers(bounds: &[[Option<i64>; 2]], ranges: &[[i128; 3]],
         let extended = |index: i128| indices.iter().map(move |inner| [inner.as_slice(), &[index]].concat());
         indices = (0..count).flat_map(|round| extended(first + round * step)).collect();
     }
-    indices.iter().map(|index| element_number(bounds, index)).collect()
+    indices.iter().map(|index| element_index(bounds, index)).collect()
 }
 
 /// Returns the trip count of a loop.

@@ -2,38 +2,38 @@
 
 use camfort_syntax::intrinsics;
 
-use super::arithmetic::{Data, as_real, both, each, operation, rounded};
+use super::arithmetic::{Data, apply_operator, as_real, map_elements, rounded, zip_elements};
 use crate::expression::{CONCATENATE, DataOperator, DataType, Value};
 
 /// Evaluates an intrinsic function, given by its lower-case name.
-pub(crate) fn call(name: &str, arguments: Vec<Data>) -> Data {
+pub(crate) fn evaluate_intrinsic(name: &str, arguments: Vec<Data>) -> Data {
     let name = generic_name(name);
     match (name, arguments.as_slice()) {
         (CONCATENATE, [Data::Scalar(left), Data::Scalar(length), Data::Scalar(right)]) => {
             Data::Scalar(concatenated(left.as_ref(), length.as_ref(), right.as_ref()))
         }
-        ("all" | "any", [mask]) => Data::Scalar(quantified(mask, name == "any")),
-        ("count", [mask]) => Data::Scalar(count(mask)),
-        ("sum" | "product" | "maxval" | "minval", [array]) => Data::Scalar(reduced(name, array)),
+        ("all" | "any", [mask]) => Data::Scalar(evaluate_any_or_all(mask, name == "any")),
+        ("count", [mask]) => Data::Scalar(count_true(mask)),
+        ("sum" | "product" | "maxval" | "minval", [array]) => Data::Scalar(evaluate_reduction(name, array)),
         ("size", [Data::Array(elements)]) => Data::Scalar(Some(Value::Integer(elements.len() as i128))),
         ("min" | "max", [_, _, ..]) => {
             let mut arguments = arguments.into_iter();
             let first = arguments.next().unwrap_or(Data::Scalar(None));
             arguments.fold(first, |result, argument| {
-                both(result, argument, &|left, right| extreme(left, right, name == "max"))
+                zip_elements(result, argument, &|left, right| max_or_min(left, right, name == "max"))
             })
         }
         ("mod" | "modulo" | "sign" | "index" | "scan" | "verify", [left, right]) => {
-            both(left.clone(), right.clone(), &|left, right| binary(name, left, right))
+            zip_elements(left.clone(), right.clone(), &|left, right| binary_intrinsic(name, left, right))
         }
-        (_, [argument]) => each(argument.clone(), &|value| unary(name, value)),
+        (_, [argument]) => map_elements(argument.clone(), &|value| unary_intrinsic(name, value)),
         ("real", [argument, Data::Scalar(Some(Value::Integer(kind)))]) => {
             let kind = *kind;
-            each(argument.clone(), &|value| real(value, u8::try_from(kind).ok()?))
+            map_elements(argument.clone(), &|value| to_real(value, u8::try_from(kind).ok()?))
         }
         ("int", [argument, Data::Scalar(Some(Value::Integer(kind)))]) => {
             let kind = u8::try_from(*kind).unwrap_or(0);
-            each(argument.clone(), &|value| integer_of_kind(value, kind))
+            map_elements(argument.clone(), &|value| to_integer(value, kind))
         }
         _ => Data::Scalar(None),
     }
@@ -59,7 +59,7 @@ fn concatenated(left: Option<&Value>, length: Option<&Value>, right: Option<&Val
     };
     let mut text = left.to_vec();
     text.resize(u16::try_from(*length).ok()?.into(), b' ');
-    Some(Value::text(&[&text, &right[..]].concat()))
+    Some(Value::from_text(&[&text, &right[..]].concat()))
 }
 
 /// Returns the characters of a string from one position to another, or to its end.
@@ -68,17 +68,17 @@ pub(crate) fn substring(text: &Value, from: i128, to: Option<i128>) -> Option<Va
     let from = usize::try_from(from).ok()?.checked_sub(1)?;
     let to = to.map_or(Some(text.len()), |to| usize::try_from(to.max(0)).ok())?;
     // A string is blank after its last stored character.
-    Some(Value::text(text.get(from..to.min(text.len())).unwrap_or_default()))
+    Some(Value::from_text(text.get(from..to.min(text.len())).unwrap_or_default()))
 }
 
-fn quantified(mask: &Data, deciding_value: bool) -> Option<Value> {
+fn evaluate_any_or_all(mask: &Data, deciding_value: bool) -> Option<Value> {
     let Data::Array(elements) = mask else { return None };
     let decided = elements.contains(&Some(Value::Logical(deciding_value)));
     let is_known = decided || elements.iter().all(Option::is_some);
     is_known.then_some(Value::Logical(decided == deciding_value))
 }
 
-fn count(mask: &Data) -> Option<Value> {
+fn count_true(mask: &Data) -> Option<Value> {
     let Data::Array(elements) = mask else { return None };
     let mut count = 0;
     for element in elements {
@@ -104,7 +104,7 @@ fn is_sum_exact(elements: &[Option<Value>]) -> bool {
 
 /// Evaluates a reduction such as `sum` or `maxval`. Sums and products of reals are unknown if they may depend on the
 /// order of the operations.
-fn reduced(name: &str, array: &Data) -> Option<Value> {
+fn evaluate_reduction(name: &str, array: &Data) -> Option<Value> {
     let Data::Array(elements) = array else { return None };
     let is_exact = name == "sum" && is_sum_exact(elements);
     let mut elements = elements.iter();
@@ -115,29 +115,29 @@ fn reduced(name: &str, array: &Data) -> Option<Value> {
     for element in elements {
         let element = element.as_ref()?;
         result = match name {
-            "sum" => operation(DataOperator::Add, &result, element)?,
-            "product" => operation(DataOperator::Multiply, &result, element)?,
-            _ => extreme(&result, element, name == "maxval")?,
+            "sum" => apply_operator(DataOperator::Add, &result, element)?,
+            "product" => apply_operator(DataOperator::Multiply, &result, element)?,
+            _ => max_or_min(&result, element, name == "maxval")?,
         };
     }
     Some(result)
 }
 
 /// Returns the larger or smaller of two numbers, or `None` if either is a NaN.
-fn extreme(left: &Value, right: &Value, is_max: bool) -> Option<Value> {
+fn max_or_min(left: &Value, right: &Value, is_max: bool) -> Option<Value> {
     let is_nan = |value: &Value| matches!(value, Value::Real(value, _) if value.is_nan());
     if is_nan(left) || is_nan(right) {
         return None;
     }
-    let Value::Logical(is_less) = operation(DataOperator::Less, left, right)? else { return None };
+    let Value::Logical(is_less) = apply_operator(DataOperator::Less, left, right)? else { return None };
     Some(if is_less == is_max { right.clone() } else { left.clone() })
 }
 
-fn binary(name: &str, left: &Value, right: &Value) -> Option<Value> {
+fn binary_intrinsic(name: &str, left: &Value, right: &Value) -> Option<Value> {
     match (name, left, right) {
         ("mod" | "modulo" | "sign", &Value::Integer(left), &Value::Integer(right)) => {
             let operands = [left.try_into().ok()?, right.try_into().ok()?];
-            Some(Value::Integer(intrinsics::function(name)?.evaluation?.of_scalars(&operands)?.into()))
+            Some(Value::Integer(intrinsics::function(name)?.evaluation?.evaluate_scalars(&operands)?.into()))
         }
         ("sign", Value::Real(magnitude, kind), Value::Real(sign, _)) => {
             Some(Value::Real(magnitude.copysign(*sign), *kind))
@@ -159,23 +159,23 @@ fn binary(name: &str, left: &Value, right: &Value) -> Option<Value> {
     }
 }
 
-fn unary(name: &str, value: &Value) -> Option<Value> {
+fn unary_intrinsic(name: &str, value: &Value) -> Option<Value> {
     Some(match (name, value) {
         ("abs", Value::Integer(value)) => Value::Integer(value.abs()),
         ("abs", Value::Real(value, kind)) => Value::Real(value.abs(), *kind),
         ("sqrt", Value::Real(value, kind)) => rounded(value.sqrt(), *kind),
-        ("real" | "float", _) => real(value, if let Value::Complex(_, _, kind) = value { *kind } else { 4 })?,
-        ("dble", _) => real(value, 8)?,
+        ("real" | "float", _) => to_real(value, if let Value::Complex(_, _, kind) = value { *kind } else { 4 })?,
+        ("dble", _) => to_real(value, 8)?,
         ("aimag" | "dimag", Value::Complex(_, im, kind)) => Value::Real(*im, *kind),
         ("conjg", Value::Complex(re, im, kind)) => Value::Complex(*re, -im, *kind),
         ("int" | "idint" | "ifix", Value::Integer(_)) => value.clone(),
-        ("int" | "idint" | "ifix", Value::Real(value, _)) => integer(value.trunc())?,
-        ("nint", Value::Real(value, _)) => integer(value.round())?,
-        ("floor", Value::Real(value, _)) => integer(value.floor())?,
-        ("ceiling", Value::Real(value, _)) => integer(value.ceil())?,
+        ("int" | "idint" | "ifix", Value::Real(value, _)) => exact_integer(value.trunc())?,
+        ("nint", Value::Real(value, _)) => exact_integer(value.round())?,
+        ("floor", Value::Real(value, _)) => exact_integer(value.floor())?,
+        ("ceiling", Value::Real(value, _)) => exact_integer(value.ceil())?,
         ("trim", Value::Character(_)) => value.clone(),
         ("adjustl", Value::Character(text)) => {
-            Value::text(&text[text.iter().take_while(|&&byte| byte == b' ').count()..])
+            Value::from_text(&text[text.iter().take_while(|&&byte| byte == b' ').count()..])
         }
         ("len_trim", Value::Character(text)) => Value::Integer(text.len() as i128),
         ("iachar" | "ichar", Value::Character(text)) => Value::Integer(text.first().copied().unwrap_or(b' ').into()),
@@ -187,7 +187,7 @@ fn unary(name: &str, value: &Value) -> Option<Value> {
 }
 
 /// Converts a number to a real of the given kind.
-fn real(value: &Value, kind: u8) -> Option<Value> {
+fn to_real(value: &Value, kind: u8) -> Option<Value> {
     if kind != 4 && kind != 8 {
         return None;
     }
@@ -197,33 +197,33 @@ fn real(value: &Value, kind: u8) -> Option<Value> {
 
 /// Converts a number to an integer of the given kind. An integer wraps around, and a real that does not fit yields
 /// `None`.
-fn integer_of_kind(value: &Value, kind: u8) -> Option<Value> {
+fn to_integer(value: &Value, kind: u8) -> Option<Value> {
     if !matches!(kind, 1 | 2 | 4 | 8) {
         return None;
     }
     if let Value::Integer(value) = value {
-        return Some(Value::Integer(DataType::integer_of_kind(*value, kind)));
+        return Some(Value::Integer(DataType::wrap_to_kind(*value, kind)));
     }
-    let Some(Value::Integer(value)) = unary("int", value) else { return None };
-    (DataType::integer_of_kind(value, kind) == value).then_some(Value::Integer(value))
+    let Some(Value::Integer(value)) = unary_intrinsic("int", value) else { return None };
+    (DataType::wrap_to_kind(value, kind) == value).then_some(Value::Integer(value))
 }
 
 /// Converts a real without a fractional part to an integer, if it is within the default integer range.
-fn integer(value: f64) -> Option<Value> {
+fn exact_integer(value: f64) -> Option<Value> {
     (value.abs() < 2_147_483_648.0).then_some(Value::Integer(value as i128))
 }
 
 /// Converts a value to the type of the variable to which it is assigned.
 pub(crate) fn assigned_value(value: &Value, to: DataType) -> Option<Value> {
     Some(match (to, value) {
-        (DataType::Integer(kind), Value::Integer(_) | Value::Real(..)) => integer_of_kind(value, kind)?,
+        (DataType::Integer(kind), Value::Integer(_) | Value::Real(..)) => to_integer(value, kind)?,
         (DataType::Real(kind @ (4 | 8)), Value::Integer(_) | Value::Real(..)) => rounded(as_real(value, kind)?, kind),
         (DataType::Complex(to), Value::Complex(_, _, from)) if to == *from => value.clone(),
         (DataType::Logical(_), Value::Logical(_)) => value.clone(),
         // One character fits into a string of any length.
         (DataType::Character(None), Value::Character(text)) if text.len() <= 1 => value.clone(),
         (DataType::Character(Some(length)), Value::Character(text)) => {
-            Value::text(&text[..text.len().min(length as usize)])
+            Value::from_text(&text[..text.len().min(length as usize)])
         }
         _ => return None,
     })

@@ -22,10 +22,10 @@ pub(crate) fn scan_text(read: &InternalRead, text: &[u8]) -> Option<(usize, Scan
     let mut last = None;
     for (index, &(_, data_type)) in read.items.iter().enumerate() {
         last = Some(match &format {
-            Some(format) => (index, formatted.item(&mut cursor, format, data_type)),
-            None => (index, list.item(&mut cursor, data_type)),
+            Some(format) => (index, formatted.read_item(&mut cursor, format, data_type)),
+            None => (index, list.read_item(&mut cursor, data_type)),
         });
-        if matches!(last, Some((_, Scanned::Bad(_) | Scanned::End))) {
+        if matches!(last, Some((_, Scanned::Invalid(_) | Scanned::EndOfFile))) {
             break;
         }
     }
@@ -38,9 +38,9 @@ pub(super) fn read_from_text(read: &InternalRead, text: &Value) -> Option<Value>
     let Value::Character(text) = text else { return None };
     match (scan_text(read, text)?.1, read.is_status) {
         (Scanned::Value(_) | Scanned::Null, true) => Some(Value::Integer(0)),
-        (Scanned::Bad(_), true) => Some(Value::Integer(READ_ERROR.into())),
-        (Scanned::End, true) => Some(Value::Integer(END_OF_FILE.into())),
+        (Scanned::Invalid(_), true) => Some(Value::Integer(READ_ERROR.into())),
+        (Scanned::EndOfFile, true) => Some(Value::Integer(END_OF_FILE.into())),
         (Scanned::Value(field), false) => field.value,
-        (Scanned::Null | Scanned::Bad(_) | Scanned::End, false) => None,
+        (Scanned::Null | Scanned::Invalid(_) | Scanned::EndOfFile, false) => None,
     }
 }

@@ -6,8 +6,8 @@ mod evaluator;
 mod functions;
 mod internal;
 
-pub(super) use arithmetic::{Data, both, each, elements, negative, operation};
+pub(super) use arithmetic::{Data, apply_operator, elements, map_elements, negate, zip_elements};
 pub(super) use cells::{Cell, ReadOrigin, Store};
-pub(super) use evaluator::{DataEvaluator, section_numbers, trip_count};
-pub(super) use functions::{assigned_value, call as call_intrinsic, substring};
+pub(super) use evaluator::{DataEvaluator, section_indices, trip_count};
+pub(super) use functions::{assigned_value, evaluate_intrinsic as call_intrinsic, substring};
 pub(super) use internal::{END_OF_FILE, READ_ERROR, scan_text};

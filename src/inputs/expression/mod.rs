@@ -8,7 +8,7 @@ mod types;
 mod value;
 
 pub(super) use simplify::simplified;
-pub(super) use text::text;
+pub(super) use text::expression_text;
 pub(super) use tree::CONCATENATE;
 pub use tree::{DataExpression, DataOperator, DataSubscript, DataVariable, DataVariableId, InternalRead};
 pub(super) use types::{converted, type_of};

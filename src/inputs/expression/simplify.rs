@@ -6,51 +6,51 @@ use super::value::{DataType, Value};
 
 /// Simplifies a condition.
 pub(crate) fn simplified(condition: &DataExpression, variables: &[DataVariable]) -> DataExpression {
-    Simplifier { variables }.condition(condition)
+    Simplifier { variables }.simplify_condition(condition)
 }
 
 /// Sorted, disjoint ranges of integers.
 type Ranges = Vec<(i128, i128)>;
 
-const LEAST: i128 = i128::MIN / 4;
-const MAX_MAGNITUDE: i128 = i128::MAX / 4;
+const NEGATIVE_INFINITY: i128 = i128::MIN / 4;
+const POSITIVE_INFINITY: i128 = i128::MAX / 4;
 
 struct Simplifier<'v> {
     variables: &'v [DataVariable],
 }
 
 impl Simplifier<'_> {
-    fn condition(&self, expression: &DataExpression) -> DataExpression {
+    fn simplify_condition(&self, expression: &DataExpression) -> DataExpression {
         match expression {
-            DataExpression::And(parts) => parts
-                .iter()
-                .fold(DataExpression::logical(true), |conjunction, part| conjunction.and(self.condition(part))),
+            DataExpression::And(parts) => parts.iter().fold(DataExpression::logical(true), |conjunction, part| {
+                conjunction.and(self.simplify_condition(part))
+            }),
             DataExpression::Or(parts) => {
-                let joined = parts
-                    .iter()
-                    .fold(DataExpression::logical(false), |disjunction, part| disjunction.or(self.condition(part)));
+                let joined = parts.iter().fold(DataExpression::logical(false), |disjunction, part| {
+                    disjunction.or(self.simplify_condition(part))
+                });
                 match joined {
-                    DataExpression::Or(parts) => self.alternatives(parts),
+                    DataExpression::Or(parts) => self.disjunction(parts),
                     expression => expression,
                 }
             }
             DataExpression::All { variable, lower, upper, step, condition } => DataExpression::All {
                 variable: *variable,
-                lower: Box::new(self.sums(lower)),
-                upper: Box::new(self.sums(upper)),
+                lower: Box::new(self.fold_sums(lower)),
+                upper: Box::new(self.fold_sums(upper)),
                 step: *step,
-                condition: Box::new(self.condition(condition)),
+                condition: Box::new(self.simplify_condition(condition)),
             },
-            expression => self.sums(expression),
+            expression => self.fold_sums(expression),
         }
     }
 
     /// Folds the constants in integer sums: `i + 1 - 1` becomes `i`. For reals this would change the value.
-    fn sums(&self, expression: &DataExpression) -> DataExpression {
+    fn fold_sums(&self, expression: &DataExpression) -> DataExpression {
         expression.replaced(&|part| match part {
             DataExpression::Binary(operator @ (DataOperator::Add | DataOperator::Subtract), left, right) => {
-                let (left, right) = (self.sums(left), self.sums(right));
-                Some(self.sum(*operator, left, right))
+                let (left, right) = (self.fold_sums(left), self.fold_sums(right));
+                Some(self.fold_sum(*operator, left, right))
             }
             DataExpression::Call(name, arguments) if name == "abs" => match arguments.as_slice() {
                 [DataExpression::Constant(Value::Integer(value))] => {
@@ -62,10 +62,10 @@ impl Simplifier<'_> {
         })
     }
 
-    fn sum(&self, operator: DataOperator, left: DataExpression, right: DataExpression) -> DataExpression {
+    fn fold_sum(&self, operator: DataOperator, left: DataExpression, right: DataExpression) -> DataExpression {
         let sum = DataExpression::binary(operator, left, right);
-        let (term, constant) = self.split(&sum);
-        let is_nested = matches!(&sum, DataExpression::Binary(_, left, _) if self.split(left).1 != 0);
+        let (term, constant) = self.split_offset(&sum);
+        let is_nested = matches!(&sum, DataExpression::Binary(_, left, _) if self.split_offset(left).1 != 0);
         match i64::try_from(constant) {
             Ok(0) if is_nested => term.clone(),
             Ok(constant @ 1..) if is_nested => {
@@ -79,12 +79,12 @@ impl Simplifier<'_> {
     }
 
     /// Splits an integer expression into a term and a constant offset: `n` and 1 for `n + 1`.
-    fn split<'e>(&self, expression: &'e DataExpression) -> (&'e DataExpression, i128) {
+    fn split_offset<'e>(&self, expression: &'e DataExpression) -> (&'e DataExpression, i128) {
         if let DataExpression::Binary(operator @ (DataOperator::Add | DataOperator::Subtract), left, right) = expression
             && let DataExpression::Constant(Value::Integer(constant)) = right.as_ref()
             && self.is_integer(left)
         {
-            let (term, inner) = self.split(left);
+            let (term, inner) = self.split_offset(left);
             let constant = if *operator == DataOperator::Add { *constant } else { -constant };
             return (term, inner + constant);
         }
@@ -97,7 +97,7 @@ impl Simplifier<'_> {
 
     /// Converts a comparison of an integer expression with a constant to the ranges of integers that satisfy the
     /// comparison.
-    fn ranges<'e>(&self, condition: &'e DataExpression) -> Option<(&'e DataExpression, Ranges)> {
+    fn satisfying_ranges<'e>(&self, condition: &'e DataExpression) -> Option<(&'e DataExpression, Ranges)> {
         let (operator, left, right) = match condition {
             DataExpression::Binary(operator, left, right) => (*operator, left, right),
             DataExpression::Not(operand) => match operand.as_ref() {
@@ -110,23 +110,24 @@ impl Simplifier<'_> {
         if !self.is_integer(left) || left.has_unknown() {
             return None;
         }
-        let (term, added) = self.split(left);
+        let (term, added) = self.split_offset(left);
         let value = value - added;
         let ranges = match operator {
             DataOperator::Equal => vec![(value, value)],
-            DataOperator::NotEqual => vec![(LEAST, value - 1), (value + 1, MAX_MAGNITUDE)],
-            DataOperator::Less => vec![(LEAST, value - 1)],
-            DataOperator::LessEqual => vec![(LEAST, value)],
-            DataOperator::Greater => vec![(value + 1, MAX_MAGNITUDE)],
-            DataOperator::GreaterEqual => vec![(value, MAX_MAGNITUDE)],
+            DataOperator::NotEqual => vec![(NEGATIVE_INFINITY, value - 1), (value + 1, POSITIVE_INFINITY)],
+            DataOperator::Less => vec![(NEGATIVE_INFINITY, value - 1)],
+            DataOperator::LessEqual => vec![(NEGATIVE_INFINITY, value)],
+            DataOperator::Greater => vec![(value + 1, POSITIVE_INFINITY)],
+            DataOperator::GreaterEqual => vec![(value, POSITIVE_INFINITY)],
             _ => return None,
         };
         Some((term, ranges))
     }
 
     /// Builds the disjunction of `parts` without the redundant operands.
-    fn alternatives(&self, parts: Vec<DataExpression>) -> DataExpression {
-        let ranges: Vec<Option<(&DataExpression, Ranges)>> = parts.iter().map(|part| self.ranges(part)).collect();
+    fn disjunction(&self, parts: Vec<DataExpression>) -> DataExpression {
+        let ranges: Vec<Option<(&DataExpression, Ranges)>> =
+            parts.iter().map(|part| self.satisfying_ranges(part)).collect();
         let mut operands: Vec<Option<DataExpression>> = parts.iter().cloned().map(Some).collect();
         for (index, term_ranges) in ranges.iter().enumerate() {
             let Some((term, own_ranges)) = term_ranges else { continue };
@@ -139,7 +140,7 @@ impl Simplifier<'_> {
                     .filter_map(|&sibling| ranges[sibling].as_ref())
                     .flat_map(|sibling_entry| sibling_entry.1.clone()),
             );
-            if merged_ranges == [(LEAST, MAX_MAGNITUDE)] {
+            if merged_ranges == [(NEGATIVE_INFINITY, POSITIVE_INFINITY)] {
                 return DataExpression::logical(true);
             }
             if siblings.first() == Some(&index) && siblings.len() > 1 {
@@ -149,7 +150,7 @@ impl Simplifier<'_> {
                 });
                 let replacement = covering_sibling
                     .map(|&sibling| parts[sibling].clone())
-                    .or_else(|| comparison(term, &merged_ranges));
+                    .or_else(|| comparison_for_ranges(term, &merged_ranges));
                 if let Some(replacement) = replacement {
                     siblings.iter().for_each(|&sibling| operands[sibling] = None);
                     operands[index] = Some(replacement);
@@ -171,7 +172,7 @@ impl Simplifier<'_> {
                 operands[index] = None;
             }
         }
-        let is_implied = |part: &DataExpression| parts.iter().any(|other_part| is_other_value(part, other_part));
+        let is_implied = |part: &DataExpression| parts.iter().any(|other_part| implies_inequality(part, other_part));
         let operands = operands.into_iter().flatten().filter(|part| !is_implied(part));
         operands.fold(DataExpression::logical(false), DataExpression::or)
     }
@@ -179,7 +180,7 @@ impl Simplifier<'_> {
 
 /// Returns whether `equality` is `x == 'a'` and `inequality` is `x /= 'b'` for two different strings, so that `equality` implies
 /// `inequality`.
-fn is_other_value(equality: &DataExpression, inequality: &DataExpression) -> bool {
+fn implies_inequality(equality: &DataExpression, inequality: &DataExpression) -> bool {
     let (
         DataExpression::Binary(DataOperator::Equal, left, right),
         DataExpression::Binary(DataOperator::NotEqual, other_left, other_right),
@@ -212,11 +213,11 @@ fn union(ranges: impl Iterator<Item = (i128, i128)>) -> Ranges {
 
 /// Returns a single comparison that is true exactly if `term` lies in `ranges`, or `None` if there is no such
 /// comparison.
-fn comparison(term: &DataExpression, ranges: &[(i128, i128)]) -> Option<DataExpression> {
+fn comparison_for_ranges(term: &DataExpression, ranges: &[(i128, i128)]) -> Option<DataExpression> {
     let (operator, value) = match ranges {
-        [(LEAST, to)] => (DataOperator::LessEqual, *to),
-        [(from, MAX_MAGNITUDE)] => (DataOperator::GreaterEqual, *from),
-        [(LEAST, to), (from, MAX_MAGNITUDE)] if to + 2 == *from => (DataOperator::NotEqual, to + 1),
+        [(NEGATIVE_INFINITY, to)] => (DataOperator::LessEqual, *to),
+        [(from, POSITIVE_INFINITY)] => (DataOperator::GreaterEqual, *from),
+        [(NEGATIVE_INFINITY, to), (from, POSITIVE_INFINITY)] if to + 2 == *from => (DataOperator::NotEqual, to + 1),
         _ => return None,
     };
     let value = DataExpression::integer(i64::try_from(value).ok()?);

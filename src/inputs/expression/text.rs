@@ -5,13 +5,13 @@ use camfort_syntax::print::BindingStrength;
 use super::tree::{CONCATENATE, DataExpression, DataOperator, DataSubscript, DataVariable, DataVariableId};
 
 /// Formats an expression. With `is_loose`, a negated comparison is written as its opposite, ignoring NaNs.
-pub(crate) fn text(expression: &DataExpression, variables: &[DataVariable], is_loose: bool) -> String {
-    Printer { variables, is_loose }.text(expression, BindingStrength::Equivalence)
+pub(crate) fn expression_text(expression: &DataExpression, variables: &[DataVariable], is_loose: bool) -> String {
+    Printer { variables, ignores_nan: is_loose }.text(expression, BindingStrength::Equivalence)
 }
 
 struct Printer<'v> {
     variables: &'v [DataVariable],
-    is_loose: bool,
+    ignores_nan: bool,
 }
 
 impl Printer<'_> {
@@ -20,20 +20,25 @@ impl Printer<'_> {
     }
 
     fn text(&self, expression: &DataExpression, outer_strength: BindingStrength) -> String {
-        let (text, strength) = self.piece(expression);
+        let (text, strength) = self.text_with_strength(expression);
         if strength < outer_strength { format!("({text})") } else { text }
     }
 
-    fn list(&self, parts: &[DataExpression]) -> String {
+    fn list_text(&self, parts: &[DataExpression]) -> String {
         parts.iter().map(|part| self.text(part, BindingStrength::Equivalence)).collect::<Vec<_>>().join(", ")
     }
 
-    fn joined(&self, parts: &[DataExpression], word: &str, strength: BindingStrength) -> (String, BindingStrength) {
+    fn joined_text(
+        &self,
+        parts: &[DataExpression],
+        word: &str,
+        strength: BindingStrength,
+    ) -> (String, BindingStrength) {
         let parts: Vec<String> = parts.iter().map(|part| self.text(part, strength)).collect();
         (parts.join(word), strength)
     }
 
-    fn piece(&self, expression: &DataExpression) -> (String, BindingStrength) {
+    fn text_with_strength(&self, expression: &DataExpression) -> (String, BindingStrength) {
         match expression {
             DataExpression::Constant(value) => {
                 let text = value.to_string();
@@ -47,7 +52,7 @@ impl Printer<'_> {
                 (subscripted(self.name(*variable), &subscripts), BindingStrength::Primary)
             }
             DataExpression::Section(variable, subscripts) => {
-                let subscripts: Vec<_> = subscripts.iter().map(|subscript| self.subscript(subscript)).collect();
+                let subscripts: Vec<_> = subscripts.iter().map(|subscript| self.subscript_text(subscript)).collect();
                 (subscripted(self.name(*variable), &subscripts), BindingStrength::Primary)
             }
             DataExpression::Substring(parent, from, to) => {
@@ -56,13 +61,13 @@ impl Printer<'_> {
                 let to = to.as_ref().map_or(String::new(), |to| self.text(to, BindingStrength::Equivalence));
                 (format!("{parent}({from}:{to})"), BindingStrength::Primary)
             }
-            DataExpression::Not(operand) => self.negated(operand),
+            DataExpression::Not(operand) => self.negation_text(operand),
             DataExpression::Negate(operand) => {
                 (format!("-{}", self.text(operand, BindingStrength::Product)), BindingStrength::Sum)
             }
-            DataExpression::Binary(operator, left, right) => self.operation(*operator, left, right),
-            DataExpression::And(parts) => self.joined(parts, " .and. ", BindingStrength::And),
-            DataExpression::Or(parts) => self.joined(parts, " .or. ", BindingStrength::Or),
+            DataExpression::Binary(operator, left, right) => self.operation_text(*operator, left, right),
+            DataExpression::And(parts) => self.joined_text(parts, " .and. ", BindingStrength::And),
+            DataExpression::Or(parts) => self.joined_text(parts, " .or. ", BindingStrength::Or),
             DataExpression::Call(name, arguments) if name == CONCATENATE => {
                 let operands =
                     arguments.iter().step_by(2).map(|operand| self.text(operand, BindingStrength::Concatenation));
@@ -76,9 +81,9 @@ impl Printer<'_> {
                 (format!("{name}({text}, {format}, {})", items.join(", ")), BindingStrength::Primary)
             }
             DataExpression::Call(name, arguments) => {
-                (format!("{name}({})", self.list(arguments)), BindingStrength::Primary)
+                (format!("{name}({})", self.list_text(arguments)), BindingStrength::Primary)
             }
-            DataExpression::Array(parts) => (format!("[{}]", self.list(parts)), BindingStrength::Primary),
+            DataExpression::Array(parts) => (format!("[{}]", self.list_text(parts)), BindingStrength::Primary),
             DataExpression::All { variable, lower, upper, step, condition } => {
                 let inner = self.text(condition, BindingStrength::Equivalence);
                 let (lower, upper) =
@@ -93,17 +98,17 @@ impl Printer<'_> {
         }
     }
 
-    fn negated(&self, operand: &DataExpression) -> (String, BindingStrength) {
-        if self.is_loose
+    fn negation_text(&self, operand: &DataExpression) -> (String, BindingStrength) {
+        if self.ignores_nan
             && let DataExpression::Binary(operator, left, right) = operand
             && let Some(opposite) = operator.opposite()
         {
-            return self.operation(opposite, left, right);
+            return self.operation_text(opposite, left, right);
         }
         (format!(".not. {}", self.text(operand, BindingStrength::Comparison)), BindingStrength::Not)
     }
 
-    fn operation(
+    fn operation_text(
         &self,
         operator: DataOperator,
         left: &DataExpression,
@@ -129,7 +134,7 @@ impl Printer<'_> {
         (format!("{left}{space}{}{space}{right}", operator.text()), strength)
     }
 
-    fn subscript(&self, subscript: &DataSubscript) -> String {
+    fn subscript_text(&self, subscript: &DataSubscript) -> String {
         match subscript {
             DataSubscript::Index(index) => self.text(index, BindingStrength::Equivalence),
             DataSubscript::Range(lower, upper, step) => {

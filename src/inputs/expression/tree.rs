@@ -230,7 +230,7 @@ impl DataExpression {
             DataExpression::Constant(Value::Integer(left_value)),
             DataExpression::Constant(Value::Integer(right_value)),
         ) = (&left, &right)
-            && let Some(value) = of_integers(operator, *left_value, *right_value)
+            && let Some(value) = fold_integers(operator, *left_value, *right_value)
         {
             return DataExpression::Constant(value);
         }
@@ -239,16 +239,16 @@ impl DataExpression {
 
     /// Builds the conjunction of two conditions.
     pub fn and(self, other: DataExpression) -> Self {
-        Self::joined(self, other, true)
+        Self::connective(self, other, true)
     }
 
     /// Builds the disjunction of two conditions.
     pub fn or(self, other: DataExpression) -> Self {
-        Self::joined(self, other, false)
+        Self::connective(self, other, false)
     }
 
     /// Builds a conjunction or disjunction without neutral or repeated operands.
-    fn joined(left: DataExpression, right: DataExpression, is_and: bool) -> Self {
+    fn connective(left: DataExpression, right: DataExpression, is_and: bool) -> Self {
         // Operands that were joined earlier need not be compared with each other again.
         let (mut parts, new_parts) = match (left, right) {
             (DataExpression::And(parts), right) if is_and => (parts, vec![right]),
@@ -339,7 +339,7 @@ impl DataExpression {
     }
 
     /// Visits the expression's direct subexpressions, in order.
-    pub fn each_part<'e>(&'e self, visit: &mut dyn FnMut(&'e DataExpression)) {
+    pub fn for_each_operand<'e>(&'e self, visit: &mut dyn FnMut(&'e DataExpression)) {
         match self {
             DataExpression::Constant(_) | DataExpression::Variable(_) | DataExpression::Unknown => {}
             DataExpression::Element(_, parts)
@@ -348,7 +348,7 @@ impl DataExpression {
             | DataExpression::Call(_, parts)
             | DataExpression::Array(parts) => parts.iter().for_each(visit),
             DataExpression::Section(_, subscripts) => {
-                subscripts.iter().for_each(|subscript| subscript.each_part(visit))
+                subscripts.iter().for_each(|subscript| subscript.for_each_operand(visit))
             }
             DataExpression::Substring(parent, from, to) => {
                 visit(parent);
@@ -371,7 +371,7 @@ impl DataExpression {
 
     /// Returns the variable at the root of the expression, ignoring subexpressions: `a` for `a(i)`, and `None` for
     /// `a + 1`.
-    fn own_variable(&self) -> Option<DataVariableId> {
+    fn root_variable(&self) -> Option<DataVariableId> {
         match self {
             DataExpression::Variable(variable)
             | DataExpression::Element(variable, _)
@@ -382,25 +382,25 @@ impl DataExpression {
     }
 
     /// Calls `visit` with every variable that occurs in the expression, in order.
-    pub fn variables(&self, visit: &mut dyn FnMut(DataVariableId)) {
-        if let Some(variable) = self.own_variable() {
+    pub fn for_each_variable(&self, visit: &mut dyn FnMut(DataVariableId)) {
+        if let Some(variable) = self.root_variable() {
             visit(variable);
         }
-        self.each_part(&mut |part| part.variables(visit));
+        self.for_each_operand(&mut |part| part.for_each_variable(visit));
     }
 
     /// Returns whether the expression or any subexpression satisfies `test`.
     fn any_node(&self, test: &dyn Fn(&DataExpression) -> bool) -> bool {
         let mut has_match = test(self);
         if !has_match {
-            self.each_part(&mut |part| has_match = has_match || part.any_node(test));
+            self.for_each_operand(&mut |part| has_match = has_match || part.any_node(test));
         }
         has_match
     }
 
     /// Returns whether the expression mentions a variable for which `predicate` returns true.
     pub fn mentions(&self, predicate: &dyn Fn(DataVariableId) -> bool) -> bool {
-        self.any_node(&|node| node.own_variable().is_some_and(predicate))
+        self.any_node(&|node| node.root_variable().is_some_and(predicate))
     }
 
     /// Returns whether any part of the expression is unknown.
@@ -411,7 +411,7 @@ impl DataExpression {
     /// Returns the number of nodes in the expression.
     pub fn size(&self) -> usize {
         let mut size = 1;
-        self.each_part(&mut |part| size += part.size());
+        self.for_each_operand(&mut |part| size += part.size());
         size
     }
 
@@ -475,16 +475,16 @@ impl DataExpression {
     }
 
     /// Replaces each variable for which `predicate` returns true by an unknown value.
-    pub fn without(&self, predicate: &impl Fn(DataVariableId) -> bool) -> DataExpression {
+    pub fn with_unknown_variables(&self, predicate: &impl Fn(DataVariableId) -> bool) -> DataExpression {
         let is_reference = |part: &DataExpression| !matches!(part, DataExpression::All { .. });
         self.replaced(&|part| {
-            part.own_variable().filter(|&variable| is_reference(part) && predicate(variable)).map(|_| Self::Unknown)
+            part.root_variable().filter(|&variable| is_reference(part) && predicate(variable)).map(|_| Self::Unknown)
         })
     }
 }
 
 /// Evaluates a sum, difference or comparison of two integer constants, if they are within the default integer range.
-fn of_integers(operator: DataOperator, left: i128, right: i128) -> Option<Value> {
+fn fold_integers(operator: DataOperator, left: i128, right: i128) -> Option<Value> {
     let number = |value: i128| i32::try_from(value).ok().map(|value| Value::Integer(value.into()));
     match operator {
         DataOperator::Add => number(left.checked_add(right)?),
@@ -505,7 +505,7 @@ fn of_integers(operator: DataOperator, left: i128, right: i128) -> Option<Value>
 
 impl DataSubscript {
     /// Visits the expressions in the subscript.
-    fn each_part<'e>(&'e self, visit: &mut dyn FnMut(&'e DataExpression)) {
+    fn for_each_operand<'e>(&'e self, visit: &mut dyn FnMut(&'e DataExpression)) {
         match self {
             DataSubscript::Index(index) => visit(index),
             DataSubscript::Range(lower, upper, step) => [lower, upper, step].into_iter().flatten().for_each(visit),

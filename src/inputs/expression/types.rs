@@ -74,7 +74,7 @@ pub(crate) fn converted(value: &DataExpression, to: Option<DataType>, variables:
     match (to, from) {
         (Some(DataType::Integer(to)), DataType::Integer(from)) if from <= to => value.clone(),
         (Some(DataType::Logical(_)), DataType::Logical(_)) => value.clone(),
-        (Some(DataType::Integer(to)), DataType::Integer(_)) if holds(to, value) => value.clone(),
+        (Some(DataType::Integer(to)), DataType::Integer(_)) if fits_kind(to, value) => value.clone(),
         (Some(DataType::Integer(4)), DataType::Real(_)) => DataExpression::Call("int".to_owned(), vec![value.clone()]),
         (Some(DataType::Integer(to)), DataType::Integer(_) | DataType::Real(_)) => {
             DataExpression::Call("int".to_owned(), vec![value.clone(), DataExpression::integer(to.into())])
@@ -90,7 +90,7 @@ pub(crate) fn converted(value: &DataExpression, to: Option<DataType>, variables:
 }
 
 /// Returns whether an expression is a constant that fits into an integer of the given kind.
-fn holds(kind: u8, value: &DataExpression) -> bool {
+fn fits_kind(kind: u8, value: &DataExpression) -> bool {
     let DataExpression::Constant(Value::Integer(value)) = value else { return false };
-    DataType::integer_of_kind(*value, kind) == *value
+    DataType::wrap_to_kind(*value, kind) == *value
 }

@@ -34,7 +34,7 @@ impl DataType {
     }
 
     /// Wraps an integer to the given kind by keeping its low bits.
-    pub fn integer_of_kind(value: i128, kind: u8) -> i128 {
+    pub fn wrap_to_kind(value: i128, kind: u8) -> i128 {
         match kind {
             1 => i128::from(value as i8),
             2 => i128::from(value as i16),
@@ -45,7 +45,7 @@ impl DataType {
     }
 
     /// Returns whether two types are the same apart from their kinds.
-    pub fn is_like(self, other: DataType) -> bool {
+    pub fn is_same_ignoring_kind(self, other: DataType) -> bool {
         std::mem::discriminant(&self) == std::mem::discriminant(&other)
     }
 }
@@ -83,7 +83,7 @@ pub enum Value {
 
 impl Value {
     /// Builds a string value, removing trailing blanks.
-    pub fn text(bytes: &[u8]) -> Value {
+    pub fn from_text(bytes: &[u8]) -> Value {
         Value::Character(trimmed(bytes).into())
     }
 }
@@ -93,7 +93,7 @@ impl fmt::Display for Value {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Value::Integer(value) => write!(f, "{value}"),
-            Value::Real(value, 8) => write!(f, "{}", exponent_of(format!("{value:?}"), 'd')),
+            Value::Real(value, 8) => write!(f, "{}", with_exponent_letter(format!("{value:?}"), 'd')),
             Value::Real(value, _) => write!(f, "{:?}", *value as f32),
             Value::Complex(re, im, kind) => {
                 write!(f, "({}, {})", Value::Real(*re, *kind), Value::Real(*im, *kind))
@@ -105,7 +105,7 @@ impl fmt::Display for Value {
 }
 
 /// Formats a real constant with the given exponent letter.
-fn exponent_of(text: String, letter: char) -> String {
+fn with_exponent_letter(text: String, letter: char) -> String {
     if text.contains('e') { text.replace('e', &letter.to_string()) } else { format!("{text}{letter}0") }
 }
 

@@ -18,15 +18,15 @@ use fixedbitset::FixedBitSet;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::code::{
-    CodeLine, CodeNodeId, DoLoop, NodeKind, ReadStatement, changed_variables, defined_variables, reaching, successors,
-    variable_of,
+    CodeLine, CodeNodeId, DoLoop, NodeKind, ReadStatement, base_variable, changed_variables, defined_variables,
+    nodes_reaching, successors,
 };
 use crate::evaluate::{DataEvaluator, Store};
 use crate::expression::{DataExpression, DataOperator, DataVariableId, Value, converted, simplified};
 use crate::inline::InlinedProgram;
 
 /// The maximum number of passes that propagate conditions around loops.
-const PASSES: usize = 3;
+const MAX_PASSES: usize = 3;
 /// The maximum number of nodes in a condition. Larger conditions are dropped.
 const MAX_SIZE: usize = 200;
 
@@ -43,10 +43,10 @@ pub(crate) struct DataCondition {
 }
 
 /// The conditions that must hold after each READ.
-pub(super) type Needs = FxHashMap<CodeNodeId, Vec<DataCondition>>;
+pub(super) type ConditionsByRead = FxHashMap<CodeNodeId, Vec<DataCondition>>;
 
 /// An inlined program, with the control-flow information that is needed to compute the conditions on its input.
-pub(crate) struct Flow<'p> {
+pub(crate) struct ProgramFlow<'p> {
     /// The inlined program.
     pub program: &'p InlinedProgram,
     /// The reachable nodes, in topological order apart from loops.
@@ -54,29 +54,29 @@ pub(crate) struct Flow<'p> {
     /// The position of each node in `order`.
     pub position: Vec<usize>,
     /// For each node, whether every path from the node leads to a failure without passing a READ.
-    pub is_dead: Vec<bool>,
+    pub always_fails: Vec<bool>,
     /// For each node, whether no input is read after the node.
-    pub is_end: Vec<bool>,
+    pub is_end_of_input: Vec<bool>,
     /// The predecessors of each node.
     pub predecessors: Vec<Vec<CodeNodeId>>,
     /// The DO loops, keyed by their head nodes.
-    loops: FxHashMap<CodeNodeId, Rounds>,
+    loops: FxHashMap<CodeNodeId, LoopEffects>,
 }
 
 /// The properties of a DO loop's body.
-struct Rounds {
+struct LoopEffects {
     /// Whether the body reads or repositions a file.
     reads: bool,
     /// The variables that the body may change.
-    changed: FxHashSet<DataVariableId>,
+    changed_variables: FxHashSet<DataVariableId>,
     /// Whether the body may leave the loop other than by a failure.
-    may_be_left: bool,
+    has_early_exit: bool,
 }
 
-impl<'p> Flow<'p> {
+impl<'p> ProgramFlow<'p> {
     /// Analyses the control flow of a program.
     pub(crate) fn new(program: &'p InlinedProgram) -> Self {
-        let order = program.order();
+        let order = program.topological_order();
         let mut predecessors = vec![Vec::new(); program.nodes.len()];
         for &node in &order {
             for next in successors(&program.nodes[node].kind) {
@@ -101,60 +101,72 @@ impl<'p> Flow<'p> {
         let mut position = vec![0; program.nodes.len()];
         order.iter().enumerate().for_each(|(index, &node)| position[node] = index);
         let is_end = vec![false; program.nodes.len()];
-        let mut flow = Flow { program, order, position, is_dead, is_end, predecessors, loops: FxHashMap::default() };
-        flow.find_ends();
+        let mut flow = ProgramFlow {
+            program,
+            order,
+            position,
+            always_fails: is_dead,
+            is_end_of_input: is_end,
+            predecessors,
+            loops: FxHashMap::default(),
+        };
+        flow.find_ends_of_input();
         let is_loop = |node: &&CodeNodeId| matches!(program.nodes[**node].kind, NodeKind::Do(_));
-        flow.loops = flow.order.iter().filter(is_loop).map(|&head| (head, flow.rounds(head))).collect();
+        flow.loops = flow.order.iter().filter(is_loop).map(|&head| (head, flow.loop_effects(head))).collect();
         flow
     }
 
-    fn find_ends(&mut self) {
+    fn find_ends_of_input(&mut self) {
         let nodes = &self.program.nodes;
-        let reads = |node: &&CodeNodeId| matches!(nodes[**node].kind, NodeKind::Read(_) | NodeKind::Lost);
+        let reads = |node: &&CodeNodeId| matches!(nodes[**node].kind, NodeKind::Read(_) | NodeKind::Unmodelled);
         let targets: Vec<CodeNodeId> = self.order.iter().filter(reads).copied().collect();
-        let before = self.reaching(&targets, None);
+        let before = self.nodes_reaching(&targets, None);
         for &node in &self.order {
-            self.is_end[node] = !before.contains(&node);
+            self.is_end_of_input[node] = !before.contains(&node);
         }
     }
 
     /// Returns the nodes from which `targets` can be reached without passing `barrier`.
-    pub(crate) fn reaching(&self, targets: &[CodeNodeId], barrier: Option<CodeNodeId>) -> FxHashSet<CodeNodeId> {
-        reaching(&self.predecessors, targets.to_vec(), &|node| Some(node) != barrier)
+    pub(crate) fn nodes_reaching(&self, targets: &[CodeNodeId], barrier: Option<CodeNodeId>) -> FxHashSet<CodeNodeId> {
+        nodes_reaching(&self.predecessors, targets.to_vec(), &|node| Some(node) != barrier)
     }
 
     /// Returns the nodes whose preconditions depend on the precondition of `node`. These are the predecessors of `node`
     /// and, for a predecessor that is a loop head, the last nodes of the loop's body.
-    fn depending(&self, node: CodeNodeId) -> impl Iterator<Item = CodeNodeId> {
-        self.predecessors[node].iter().flat_map(|&before| self.ends_of_rounds(before).chain([before]))
+    fn dependent_nodes(&self, node: CodeNodeId) -> impl Iterator<Item = CodeNodeId> {
+        self.predecessors[node].iter().flat_map(|&before| self.back_edge_sources(before).chain([before]))
     }
 
     /// Returns the nodes that lead back to the head of a DO loop.
-    fn ends_of_rounds(&self, head: CodeNodeId) -> impl Iterator<Item = CodeNodeId> {
+    fn back_edge_sources(&self, head: CodeNodeId) -> impl Iterator<Item = CodeNodeId> {
         let is_again =
-            move |node: &CodeNodeId| matches!(self.program.nodes[*node].kind, NodeKind::Again(to) if to == head);
+            move |node: &CodeNodeId| matches!(self.program.nodes[*node].kind, NodeKind::LoopBack(to) if to == head);
         self.predecessors[head].iter().copied().filter(is_again)
     }
 
     /// Analyses the body of a DO loop.
-    fn rounds(&self, head: CodeNodeId) -> Rounds {
-        let latches: Vec<CodeNodeId> = self.ends_of_rounds(head).collect();
-        let nodes = self.reaching(&latches, Some(head));
+    fn loop_effects(&self, head: CodeNodeId) -> LoopEffects {
+        let latches: Vec<CodeNodeId> = self.back_edge_sources(head).collect();
+        let nodes = self.nodes_reaching(&latches, Some(head));
         let leaves = |node: &CodeNodeId| {
             let next = successors(&self.program.nodes[*node].kind);
-            next.iter().any(|next| *next != head && !nodes.contains(next) && !self.is_dead[*next])
+            next.iter().any(|next| *next != head && !nodes.contains(next) && !self.always_fails[*next])
         };
         let may_be_left = nodes.iter().any(leaves);
-        Rounds { reads: self.has_reads(&nodes), changed: self.changed(&nodes), may_be_left }
+        LoopEffects {
+            reads: self.has_reads(&nodes),
+            changed_variables: self.changed_variables(&nodes),
+            has_early_exit: may_be_left,
+        }
     }
 
     /// Returns whether the body of a DO loop reads or repositions a file.
-    pub(crate) fn reads_in_rounds(&self, head: CodeNodeId) -> bool {
+    pub(crate) fn loop_has_reads(&self, head: CodeNodeId) -> bool {
         self.loops.get(&head).is_some_and(|rounds| rounds.reads)
     }
 
     /// Returns the variables that the given nodes may change.
-    pub(crate) fn changed(&self, nodes: &FxHashSet<CodeNodeId>) -> FxHashSet<DataVariableId> {
+    pub(crate) fn changed_variables(&self, nodes: &FxHashSet<CodeNodeId>) -> FxHashSet<DataVariableId> {
         nodes.iter().flat_map(|&node| changed_variables(&self.program.nodes[node].kind)).collect()
     }
 
@@ -163,7 +175,7 @@ impl<'p> Flow<'p> {
         nodes.iter().any(|&node| {
             matches!(
                 self.program.nodes[node].kind,
-                NodeKind::Read(_) | NodeKind::Open(_) | NodeKind::Position(..) | NodeKind::Lost
+                NodeKind::Read(_) | NodeKind::Open(_) | NodeKind::Position(..) | NodeKind::Unmodelled
             )
         })
     }
@@ -186,7 +198,7 @@ impl<'p> Flow<'p> {
     }
 
     /// Returns the READs and the nodes that are reachable from them.
-    fn after_reads(&self) -> FixedBitSet {
+    fn reachable_from_reads(&self) -> FixedBitSet {
         let mut reachable = FixedBitSet::with_capacity(self.program.nodes.len());
         let is_read = |node: &CodeNodeId| matches!(self.program.nodes[*node].kind, NodeKind::Read(_));
         let mut pending: Vec<CodeNodeId> = self.order.iter().copied().filter(is_read).collect();
@@ -200,9 +212,9 @@ impl<'p> Flow<'p> {
 
     /// Returns the conditions that must hold after each READ. With `approximate`, partly unknown conditions are
     /// included.
-    pub(crate) fn needs(&self, approximate: bool) -> Needs {
-        let mut needs = Needs::default();
-        let after_reads = self.after_reads();
+    pub(crate) fn conditions_by_read(&self, approximate: bool) -> ConditionsByRead {
+        let mut needs = ConditionsByRead::default();
+        let after_reads = self.reachable_from_reads();
         for (site, nodes) in self.failures() {
             if !nodes.iter().any(|&node| after_reads.contains(node)) {
                 continue;
@@ -211,13 +223,13 @@ impl<'p> Flow<'p> {
                 NodeKind::Fail(message) => message.clone(),
                 _ => String::new(),
             };
-            for (read, conditions) in FailurePropagation::conditions(self, &nodes, &after_reads, approximate) {
+            for (read, conditions) in FailurePropagation::propagate(self, &nodes, &after_reads, approximate) {
                 let requirements = needs.entry(read).or_default();
                 for condition in conditions {
-                    let is_approximate = !can_be(&condition, false);
+                    let is_approximate = !may_evaluate_to(&condition, false);
                     let condition = if is_approximate { known_part(&condition) } else { Some(condition) };
-                    let condition =
-                        condition.filter(|condition| !is_approximate || approximate && can_be(condition, false));
+                    let condition = condition
+                        .filter(|condition| !is_approximate || approximate && may_evaluate_to(condition, false));
                     let condition = condition.map(|condition| simplified(&condition, &self.program.variables));
                     let Some(condition) = condition.filter(|condition| !always_holds(condition)) else { continue };
                     let requirement = DataCondition { condition, site, message: message.clone(), is_approximate };
@@ -239,21 +251,21 @@ impl<'p> Flow<'p> {
 
 /// The backward propagation of conditions from one failure site.
 struct FailurePropagation<'f, 'p> {
-    flow: &'f Flow<'p>,
+    flow: &'f ProgramFlow<'p>,
     targets: &'f [CodeNodeId],
     /// The condition that must hold before each node. Most nodes have no entry.
     conditions: FxHashMap<CodeNodeId, Rc<DataExpression>>,
     /// The conditions that are attached to READs.
-    kept: BTreeMap<CodeNodeId, Vec<DataExpression>>,
+    read_conditions: BTreeMap<CodeNodeId, Vec<DataExpression>>,
     /// The condition `.true.`, shared by all nodes that are not visited.
-    nothing: Rc<DataExpression>,
+    always_true: Rc<DataExpression>,
 }
 
 impl<'f, 'p> FailurePropagation<'f, 'p> {
     /// Returns the conditions that are attached to READs. Only the predecessors of changed nodes are visited, in
     /// reverse order, so the work ends when no condition changes any more.
-    fn conditions(
-        flow: &'f Flow<'p>,
+    fn propagate(
+        flow: &'f ProgramFlow<'p>,
         targets: &'f [CodeNodeId],
         after_reads: &FixedBitSet,
         approximate: bool,
@@ -263,16 +275,16 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
             flow,
             targets,
             conditions: FxHashMap::default(),
-            kept: BTreeMap::new(),
-            nothing: true_condition,
+            read_conditions: BTreeMap::new(),
+            always_true: true_condition,
         };
         let mut next_pass: BTreeSet<usize> = targets.iter().map(|&node| flow.position[node]).collect();
-        for _ in 0..PASSES {
+        for _ in 0..MAX_PASSES {
             let mut pending = std::mem::take(&mut next_pass);
             while let Some(position) = pending.pop_last() {
                 let node = flow.order[position];
                 if after_reads.contains(node) && backward.update(node, approximate) {
-                    for before in flow.depending(node).map(|before| flow.position[before]) {
+                    for before in flow.dependent_nodes(node).map(|before| flow.position[before]) {
                         if before < position {
                             pending.insert(before)
                         } else {
@@ -282,15 +294,17 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
                 }
             }
         }
-        backward.kept
+        backward.read_conditions
     }
 
     /// Recomputes the condition that must hold before a node, and returns whether that condition changed.
     fn update(&mut self, node: CodeNodeId, approximate: bool) -> bool {
-        let mut condition = self.before(node);
+        let mut condition = self.compute_condition_before(node);
         let is_new = Rc::strong_count(&condition) == 1;
-        if is_new && (limits::exceeds!(condition.size(), MAX_SIZE) || !approximate && !can_be(&condition, false)) {
-            condition = Rc::clone(&self.nothing);
+        if is_new
+            && (limits::exceeds!(condition.size(), MAX_SIZE) || !approximate && !may_evaluate_to(&condition, false))
+        {
+            condition = Rc::clone(&self.always_true);
         }
         let has_changed = condition != self.condition_before(node);
         self.conditions.insert(node, condition);
@@ -299,41 +313,46 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
 
     /// Returns the condition that must hold before a node, as computed so far.
     fn condition_before(&self, node: CodeNodeId) -> Rc<DataExpression> {
-        Rc::clone(self.conditions.get(&node).unwrap_or(&self.nothing))
+        Rc::clone(self.conditions.get(&node).unwrap_or(&self.always_true))
     }
 
     /// Returns the condition that must hold before a node. Variables for which `predicate` returns true are replaced by
     /// unknown values.
-    fn without(&self, node: CodeNodeId, predicate: &impl Fn(DataVariableId) -> bool) -> Rc<DataExpression> {
+    fn condition_without(&self, node: CodeNodeId, predicate: &impl Fn(DataVariableId) -> bool) -> Rc<DataExpression> {
         let condition = self.condition_before(node);
-        if condition.mentions(predicate) { Rc::new(condition.without(predicate)) } else { condition }
+        if condition.mentions(predicate) { Rc::new(condition.with_unknown_variables(predicate)) } else { condition }
     }
 
-    fn before(&mut self, node: CodeNodeId) -> Rc<DataExpression> {
+    fn compute_condition_before(&mut self, node: CodeNodeId) -> Rc<DataExpression> {
         let program = self.flow.program;
         match &program.nodes[node].kind {
             NodeKind::Pass(next) | NodeKind::Position(_, _, next) => self.condition_before(*next),
-            NodeKind::Again(head) => Rc::new(self.next_round(*head)),
-            NodeKind::Assign(target, value, next) => self.assigned(target, value, *next),
-            NodeKind::Allocate(variable, _, next) => self.without(*next, &|candidate| candidate == *variable),
+            NodeKind::LoopBack(head) => Rc::new(self.before_next_iteration(*head)),
+            NodeKind::Assign(target, value, next) => self.before_assignment(target, value, *next),
+            NodeKind::Allocate(variable, _, next) => self.condition_without(*next, &|candidate| candidate == *variable),
             NodeKind::Forget(variables, next) => {
-                self.without(*next, &|variable| variables.binary_search(&variable).is_ok())
+                self.condition_without(*next, &|variable| variables.binary_search(&variable).is_ok())
             }
-            NodeKind::Open(open) => self.without(open.next, &|variable| Some(variable) == open.new_unit),
-            NodeKind::Branch(condition, then_node, else_node) => self.branch(condition, *then_node, *else_node),
-            NodeKind::Do(do_loop) => Rc::new(self.loop_of(node, do_loop)),
-            NodeKind::Read(read) => Rc::new(self.read(node, read)),
+            NodeKind::Open(open) => self.condition_without(open.next, &|variable| Some(variable) == open.new_unit),
+            NodeKind::Branch(condition, then_node, else_node) => self.before_branch(condition, *then_node, *else_node),
+            NodeKind::Do(do_loop) => Rc::new(self.before_loop(node, do_loop)),
+            NodeKind::Read(read) => Rc::new(self.before_read(node, read)),
             NodeKind::Fail(_) if self.targets.contains(&node) => Rc::new(DataExpression::logical(false)),
-            NodeKind::Fail(_) | NodeKind::Stop | NodeKind::Return | NodeKind::Lost | NodeKind::Call(_) => {
-                Rc::clone(&self.nothing)
+            NodeKind::Fail(_) | NodeKind::Stop | NodeKind::Return | NodeKind::Unmodelled | NodeKind::Call(_) => {
+                Rc::clone(&self.always_true)
             }
         }
     }
 
-    fn assigned(&self, target: &DataExpression, value: &DataExpression, next: CodeNodeId) -> Rc<DataExpression> {
+    fn before_assignment(
+        &self,
+        target: &DataExpression,
+        value: &DataExpression,
+        next: CodeNodeId,
+    ) -> Rc<DataExpression> {
         let after = self.condition_before(next);
         let variables = &self.flow.program.variables;
-        let Some(variable) = variable_of(target) else { return after };
+        let Some(variable) = base_variable(target) else { return after };
         if !after.mentions(&|candidate| candidate == variable) {
             return after;
         }
@@ -360,16 +379,21 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
                 }
                 _ => None,
             }),
-            _ => after.without(&|candidate| candidate == variable),
+            _ => after.with_unknown_variables(&|candidate| candidate == variable),
         })
     }
 
-    fn branch(&self, condition: &DataExpression, then_node: CodeNodeId, else_node: CodeNodeId) -> Rc<DataExpression> {
+    fn before_branch(
+        &self,
+        condition: &DataExpression,
+        then_node: CodeNodeId,
+        else_node: CodeNodeId,
+    ) -> Rc<DataExpression> {
         let (first, second) = (self.condition_before(then_node), self.condition_before(else_node));
         if Rc::ptr_eq(&first, &second) || first == second {
             return first;
         }
-        if !self.flow.is_dead[then_node] && !self.flow.is_dead[else_node] {
+        if !self.flow.always_fails[then_node] && !self.flow.always_fails[else_node] {
             // A conjunct that both branches need is needed unconditionally.
             let [first, second] =
                 [first, second].map(|branch_condition| Rc::unwrap_or_clone(branch_condition).conjuncts());
@@ -385,12 +409,12 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
             );
         }
         // Code after another site's failure is unreachable, so the path that avoids it needs no guard.
-        let first = match self.flow.is_dead[else_node] {
+        let first = match self.flow.always_fails[else_node] {
             true if second.is_logical(true) => return first,
             true => first.as_ref().clone(),
             false => guarded(|| condition.clone().not(), &first),
         };
-        let second = match self.flow.is_dead[then_node] {
+        let second = match self.flow.always_fails[then_node] {
             true => second.as_ref().clone(),
             false => guarded(|| condition.clone(), &second),
         };
@@ -398,7 +422,7 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
     }
 
     /// Returns the condition that must hold before a DO loop.
-    fn loop_of(&self, head: CodeNodeId, do_loop: &DoLoop) -> DataExpression {
+    fn before_loop(&self, head: CodeNodeId, do_loop: &DoLoop) -> DataExpression {
         let is_loop_variable = |variable: DataVariableId| variable == do_loop.variable;
         if do_loop.lower.mentions(&is_loop_variable) || do_loop.upper.mentions(&is_loop_variable) {
             return DataExpression::logical(true);
@@ -413,26 +437,26 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
             return guarded(|| runs().not(), &first)
                 .and(guarded(runs, &after.with_value(do_loop.variable, &do_loop.lower)));
         }
-        let is_changed = |variable: DataVariableId| rounds.changed.contains(&variable);
-        let after = if rounds.may_be_left {
+        let is_changed = |variable: DataVariableId| rounds.changed_variables.contains(&variable);
+        let after = if rounds.has_early_exit {
             DataExpression::logical(true)
         } else {
-            after.without(&|variable| is_changed(variable) || variable == do_loop.variable)
+            after.with_unknown_variables(&|variable| is_changed(variable) || variable == do_loop.variable)
         };
-        let body = body.without(&|variable| is_changed(variable) && variable != do_loop.variable);
-        let body = if rounds.may_be_left || is_changed(do_loop.variable) || !body.mentions(&is_loop_variable) {
+        let body = body.with_unknown_variables(&|variable| is_changed(variable) && variable != do_loop.variable);
+        let body = if rounds.has_early_exit || is_changed(do_loop.variable) || !body.mentions(&is_loop_variable) {
             guarded(|| runs().not(), &body.with_value(do_loop.variable, &do_loop.lower))
         } else {
-            every(do_loop, step, body)
+            for_all_iterations(do_loop, step, body)
         };
         body.and(after)
     }
 
     /// Returns the condition that must hold at the end of an iteration of a loop that reads input.
-    fn next_round(&self, head: CodeNodeId) -> DataExpression {
+    fn before_next_iteration(&self, head: CodeNodeId) -> DataExpression {
         let NodeKind::Do(do_loop) = &self.flow.program.nodes[head].kind else { return DataExpression::logical(true) };
         let rounds = self.flow.loops.get(&head).filter(|rounds| rounds.reads);
-        let (Some(Rounds { changed, .. }), Some(step)) = (rounds, do_loop.step) else {
+        let (Some(LoopEffects { changed_variables: changed, .. }), Some(step)) = (rounds, do_loop.step) else {
             return DataExpression::logical(true);
         };
         let is_fixed = !do_loop.upper.mentions(&|variable| changed.contains(&variable) || variable == do_loop.variable);
@@ -456,16 +480,16 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
     /// Returns the condition that must hold before a READ: the conjuncts whose variables the READ does not define. The
     /// other conjuncts are attached to the READ. If the program handles a failure of the READ, all conjuncts are
     /// attached.
-    fn read(&mut self, node: CodeNodeId, read: &ReadStatement) -> DataExpression {
-        self.kept.remove(&node);
+    fn before_read(&mut self, node: CodeNodeId, read: &ReadStatement) -> DataExpression {
+        self.read_conditions.remove(&node);
         let defined = defined_variables(read);
-        let is_caught = read.end.is_some() || read.error.is_some();
+        let is_caught = read.on_end_of_file.is_some() || read.on_error.is_some();
         let mut precondition = DataExpression::logical(true);
         for condition in self.condition_before(read.next).as_ref().clone().conjuncts() {
             if !is_caught && !condition.mentions(&|variable| defined.contains(&variable)) {
                 precondition = precondition.and(condition);
             } else {
-                self.kept.entry(node).or_default().push(condition);
+                self.read_conditions.entry(node).or_default().push(condition);
             }
         }
         precondition
@@ -474,15 +498,15 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
 
 /// Returns whether a condition is true whatever the input is, for example because it tests only a default value.
 fn always_holds(condition: &DataExpression) -> bool {
-    DataEvaluator { variables: &[], cells: &Store::new(&[]), counts_broken: true, bound: None }
-        .truth(&condition.without(&|_| true))
+    DataEvaluator { variables: &[], store: &Store::new(&[]), uses_violating_values: true, bound_variable: None }
+        .evaluate_condition(&condition.with_unknown_variables(&|_| true))
         == Some(true)
 }
 
 /// Counts the variables in a condition.
 fn variable_count(condition: &DataExpression) -> usize {
     let mut variables = FxHashSet::default();
-    condition.variables(&mut |variable| {
+    condition.for_each_variable(&mut |variable| {
         variables.insert(variable);
     });
     variables.len()
@@ -503,7 +527,7 @@ fn guarded(guard: impl FnOnce() -> DataExpression, condition: &DataExpression) -
 
 /// Builds the condition that `condition` holds for every value of a loop variable. Each conjunct is quantified
 /// separately.
-fn every(do_loop: &DoLoop, step: i64, condition: DataExpression) -> DataExpression {
+fn for_all_iterations(do_loop: &DoLoop, step: i64, condition: DataExpression) -> DataExpression {
     let parts = condition.conjuncts().into_iter();
     parts.fold(DataExpression::logical(true), |conjunction, condition| {
         conjunction.and(DataExpression::All {
@@ -533,15 +557,15 @@ fn known_part(condition: &DataExpression) -> Option<DataExpression> {
 }
 
 /// Returns whether a condition can evaluate to `truth` for some values.
-fn can_be(condition: &DataExpression, truth: bool) -> bool {
+fn may_evaluate_to(condition: &DataExpression, truth: bool) -> bool {
     match condition {
         DataExpression::Constant(Value::Logical(value)) => *value == truth,
-        DataExpression::And(parts) if truth => parts.iter().all(|part| can_be(part, truth)),
-        DataExpression::And(parts) => parts.iter().any(|part| can_be(part, truth)),
-        DataExpression::Or(parts) if truth => parts.iter().any(|part| can_be(part, truth)),
-        DataExpression::Or(parts) => parts.iter().all(|part| can_be(part, truth)),
-        DataExpression::Not(operand) => can_be(operand, !truth),
-        DataExpression::All { condition, .. } => can_be(condition, truth),
+        DataExpression::And(parts) if truth => parts.iter().all(|part| may_evaluate_to(part, truth)),
+        DataExpression::And(parts) => parts.iter().any(|part| may_evaluate_to(part, truth)),
+        DataExpression::Or(parts) if truth => parts.iter().any(|part| may_evaluate_to(part, truth)),
+        DataExpression::Or(parts) => parts.iter().all(|part| may_evaluate_to(part, truth)),
+        DataExpression::Not(operand) => may_evaluate_to(operand, !truth),
+        DataExpression::All { condition, .. } => may_evaluate_to(condition, truth),
         atom => !atom.has_unknown(),
     }
 }

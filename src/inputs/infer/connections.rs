@@ -16,7 +16,7 @@ pub(super) enum IoUnit {
     Number(i128),
     /// A unit whose number is unknown, such as a unit from NEWUNIT. It is identified by the node that assigned the
     /// number and the variable that received it.
-    Given(CodeNodeId, DataVariableId),
+    Symbolic(CodeNodeId, DataVariableId),
 }
 
 impl IoUnit {
@@ -28,7 +28,7 @@ impl IoUnit {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(super) enum ConnectionSource {
     /// The unit has not been opened yet.
-    Never,
+    NeverOpened,
     Open(CodeNodeId),
     /// The unit was closed.
     Closed,
@@ -37,7 +37,7 @@ pub(super) enum ConnectionSource {
 /// The file names in a program's OPEN statements.
 #[derive(Debug, Default)]
 pub(super) struct FileNames {
-    of: Vec<DataExpression>,
+    expressions: Vec<DataExpression>,
     by_node: FxHashMap<CodeNodeId, usize>,
     by_variable: FxHashMap<DataVariableId, Vec<usize>>,
 }
@@ -49,10 +49,12 @@ impl FileNames {
         for (node, code_node) in program.nodes.iter().enumerate() {
             let NodeKind::Open(open) = &code_node.kind else { continue };
             let Some(file) = open.file.as_ref().filter(|file| !file.has_unknown()) else { continue };
-            let index = names.of.iter().position(|name| name == file).unwrap_or_else(|| {
-                names.of.push(file.clone());
-                file.variables(&mut |variable| names.by_variable.entry(variable).or_default().push(names.of.len() - 1));
-                names.of.len() - 1
+            let index = names.expressions.iter().position(|name| name == file).unwrap_or_else(|| {
+                names.expressions.push(file.clone());
+                file.for_each_variable(&mut |variable| {
+                    names.by_variable.entry(variable).or_default().push(names.expressions.len() - 1)
+                });
+                names.expressions.len() - 1
             });
             names.by_node.insert(node, index);
         }
@@ -62,7 +64,7 @@ impl FileNames {
 
 /// The OPEN statements that have used a `FILE=` expression since its value last changed.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-struct Opened {
+struct OpensOfName {
     nodes: BTreeSet<CodeNodeId>,
     /// Whether the value of the expression may have changed since an earlier OPEN used it.
     has_changed: bool,
@@ -72,13 +74,13 @@ struct Opened {
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(super) struct Connections {
     units: Rc<BTreeMap<IoUnit, Rc<BTreeSet<ConnectionSource>>>>,
-    opened: Rc<BTreeMap<usize, Opened>>,
+    opens_by_name: Rc<BTreeMap<usize, OpensOfName>>,
 }
 
 impl Connections {
     /// Returns the possible origins of a unit's connection.
     pub(super) fn sources(&self, unit: IoUnit) -> Rc<BTreeSet<ConnectionSource>> {
-        self.units.get(&unit).cloned().unwrap_or_else(|| Rc::new([ConnectionSource::Never].into()))
+        self.units.get(&unit).cloned().unwrap_or_else(|| Rc::new([ConnectionSource::NeverOpened].into()))
     }
 
     pub(super) fn connect(&mut self, unit: IoUnit, source: ConnectionSource) {
@@ -96,26 +98,26 @@ impl Connections {
     pub(super) fn open(&mut self, unit: IoUnit, node: CodeNodeId, is_constant: bool, names: &FileNames) {
         self.connect(unit, ConnectionSource::Open(node));
         let Some(&name) = names.by_node.get(&node).filter(|_| !is_constant) else { return };
-        let opened = Rc::make_mut(&mut self.opened).entry(name).or_default();
+        let opened = Rc::make_mut(&mut self.opens_by_name).entry(name).or_default();
         if opened.has_changed {
-            *opened = Opened::default();
+            *opened = OpensOfName::default();
         }
         opened.nodes.insert(node);
     }
 
     /// Records that a variable may have changed.
-    pub(super) fn change(&mut self, variable: DataVariableId, names: &FileNames) {
+    pub(super) fn record_change(&mut self, variable: DataVariableId, names: &FileNames) {
         for name in names.by_variable.get(&variable).into_iter().flatten() {
-            if self.opened.get(name).is_some_and(|opened| !opened.has_changed) {
-                Rc::make_mut(&mut self.opened).entry(*name).or_default().has_changed = true;
+            if self.opens_by_name.get(name).is_some_and(|opened| !opened.has_changed) {
+                Rc::make_mut(&mut self.opens_by_name).entry(*name).or_default().has_changed = true;
             }
         }
     }
 
     /// Returns the earlier OPEN statements with the same `FILE=` expression as `node`, or `None` if the expression's
     /// value may have changed since then.
-    pub(super) fn earlier(&self, node: CodeNodeId, names: &FileNames) -> Option<BTreeSet<CodeNodeId>> {
-        match self.opened.get(names.by_node.get(&node)?) {
+    pub(super) fn earlier_opens(&self, node: CodeNodeId, names: &FileNames) -> Option<BTreeSet<CodeNodeId>> {
+        match self.opens_by_name.get(names.by_node.get(&node)?) {
             None => Some(BTreeSet::new()),
             Some(opened) => (!opened.has_changed).then(|| opened.nodes.clone()),
         }
@@ -137,9 +139,9 @@ impl Connections {
                 }
             }
         }
-        if self.opened != other.opened {
-            let opened = Rc::make_mut(&mut merged.opened);
-            for (name, other_opens) in other.opened.iter() {
+        if self.opens_by_name != other.opens_by_name {
+            let opened = Rc::make_mut(&mut merged.opens_by_name);
+            for (name, other_opens) in other.opens_by_name.iter() {
                 let merged_opens = opened.entry(*name).or_default();
                 merged_opens.nodes.extend(&other_opens.nodes);
                 merged_opens.has_changed |= other_opens.has_changed;

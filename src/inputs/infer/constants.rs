@@ -9,12 +9,14 @@ use std::rc::Rc;
 use rustc_hash::FxHashMap;
 
 use super::connections::{ConnectionSource, Connections, FileNames, IoUnit};
-use crate::code::{CodeNodeId, NodeKind, Open, Positioning, defined_variables, renamed_by, successors, variable_of};
+use crate::code::{
+    CodeNodeId, NodeKind, OpenStatement, Positioning, base_variable, defined_variables, renamed_by, successors,
+};
 use crate::evaluate::{DataEvaluator, Store};
 use crate::expression::{DataExpression, DataVariable, DataVariableId, Value};
 use crate::inline::InlinedProgram;
 
-use super::conditions::Flow;
+use super::conditions::ProgramFlow;
 
 /// The values of scalars that are constant on every path.
 pub(super) type ConstantValues = FxHashMap<DataVariableId, Value>;
@@ -29,7 +31,7 @@ pub(super) struct ConstantState {
     pub values: Rc<ConstantValues>,
     /// The variables that hold an unknown value. Each value is identified by the node and the variable of its first
     /// assignment.
-    symbols: Rc<FxHashMap<DataVariableId, (CodeNodeId, DataVariableId)>>,
+    symbolic_values: Rc<FxHashMap<DataVariableId, (CodeNodeId, DataVariableId)>>,
     /// The connections of the units.
     pub connections: Connections,
 }
@@ -39,11 +41,11 @@ impl ConstantState {
     pub(super) fn unit(&self, program: &InlinedProgram, unit: Option<&DataExpression>) -> Option<IoUnit> {
         let Some(unit) = unit else { return Some(IoUnit::STANDARD_INPUT) };
         if let DataExpression::Variable(variable) = unit
-            && let Some(&(node, origin_variable)) = self.symbols.get(variable)
+            && let Some(&(node, origin_variable)) = self.symbolic_values.get(variable)
         {
-            return Some(IoUnit::Given(node, origin_variable));
+            return Some(IoUnit::Symbolic(node, origin_variable));
         }
-        match value(program, unit, &self.values) {
+        match constant_value(program, unit, &self.values) {
             Some(Value::Integer(unit)) => Some(IoUnit::Number(unit)),
             _ => None,
         }
@@ -52,8 +54,8 @@ impl ConstantState {
     /// Merges the states of two paths.
     fn merge(&self, other: &ConstantState) -> ConstantState {
         ConstantState {
-            values: common(&self.values, &other.values),
-            symbols: common(&self.symbols, &other.symbols),
+            values: common_entries(&self.values, &other.values),
+            symbolic_values: common_entries(&self.symbolic_values, &other.symbolic_values),
             connections: self.connections.merge(&other.connections),
         }
     }
@@ -62,28 +64,28 @@ impl ConstantState {
         if self.values.contains_key(&variable) {
             Rc::make_mut(&mut self.values).remove(&variable);
         }
-        if self.symbols.contains_key(&variable) {
-            Rc::make_mut(&mut self.symbols).remove(&variable);
+        if self.symbolic_values.contains_key(&variable) {
+            Rc::make_mut(&mut self.symbolic_values).remove(&variable);
         }
-        self.connections.change(variable, names);
+        self.connections.record_change(variable, names);
     }
 
     /// Records that a node assigns an unknown value to a variable. The value gets a new identity, so that copies of the
     /// value can be recognised.
-    fn give(&mut self, node: CodeNodeId, variable: DataVariableId, flow: &ConstantFlow<'_>) {
+    fn assign_unknown(&mut self, node: CodeNodeId, variable: DataVariableId, flow: &ConstantFlow<'_>) {
         self.forget(variable, flow.names);
-        if !flow.units[variable.index()] || !flow.is_followed(variable) {
+        if !flow.affects_unit[variable.index()] || !flow.tracks(variable) {
             return;
         }
         // An earlier execution of the node assigned a different value.
-        Rc::make_mut(&mut self.symbols).retain(|_, symbol| *symbol != (node, variable));
-        self.connections.forget(IoUnit::Given(node, variable));
-        Rc::make_mut(&mut self.symbols).insert(variable, (node, variable));
+        Rc::make_mut(&mut self.symbolic_values).retain(|_, symbol| *symbol != (node, variable));
+        self.connections.forget(IoUnit::Symbolic(node, variable));
+        Rc::make_mut(&mut self.symbolic_values).insert(variable, (node, variable));
     }
 }
 
 /// Returns the entries that two maps share.
-fn common<V: Clone + PartialEq>(
+fn common_entries<V: Clone + PartialEq>(
     left: &Rc<FxHashMap<DataVariableId, V>>,
     right: &Rc<FxHashMap<DataVariableId, V>>,
 ) -> Rc<FxHashMap<DataVariableId, V>> {
@@ -99,29 +101,31 @@ struct ConstantFlow<'p> {
     program: &'p InlinedProgram,
     names: &'p FileNames,
     /// For each variable, whether its value is tracked.
-    interesting: Vec<bool>,
+    is_tracked: Vec<bool>,
     /// For each variable, whether a unit number depends on it.
-    units: Vec<bool>,
+    affects_unit: Vec<bool>,
 }
 
 impl ConstantFlow<'_> {
-    fn is_followed(&self, variable: DataVariableId) -> bool {
-        self.interesting[variable.index()] && !self.program.variables[variable.index()].is_opaque
+    fn tracks(&self, variable: DataVariableId) -> bool {
+        self.is_tracked[variable.index()] && !self.program.variables[variable.index()].is_opaque
     }
 
     /// Returns the known values and unit connections after a node.
-    fn after(&self, node: CodeNodeId, mut state: ConstantState) -> ConstantState {
+    fn state_after(&self, node: CodeNodeId, mut state: ConstantState) -> ConstantState {
         match &self.program.nodes[node].kind {
             NodeKind::Assign(DataExpression::Variable(target), expression, _) => {
                 self.assign(node, *target, expression, &mut state)
             }
             NodeKind::Assign(target, ..) => {
-                variable_of(target).iter().for_each(|variable| state.forget(*variable, self.names));
+                base_variable(target).iter().for_each(|variable| state.forget(*variable, self.names));
             }
-            NodeKind::Forget(variables, _) => variables.iter().for_each(|variable| state.give(node, *variable, self)),
-            NodeKind::Do(do_loop) => state.give(node, do_loop.variable, self),
+            NodeKind::Forget(variables, _) => {
+                variables.iter().for_each(|variable| state.assign_unknown(node, *variable, self))
+            }
+            NodeKind::Do(do_loop) => state.assign_unknown(node, do_loop.variable, self),
             NodeKind::Read(read) => {
-                defined_variables(read).into_iter().for_each(|variable| state.give(node, variable, self));
+                defined_variables(read).into_iter().for_each(|variable| state.assign_unknown(node, variable, self));
             }
             NodeKind::Open(open) => self.open(node, open, &mut state),
             NodeKind::Position(unit, Positioning::Close, _) => {
@@ -135,31 +139,31 @@ impl ConstantFlow<'_> {
     }
 
     fn assign(&self, node: CodeNodeId, target: DataVariableId, expression: &DataExpression, state: &mut ConstantState) {
-        if !self.is_followed(target) {
+        if !self.tracks(target) {
             return state.forget(target, self.names);
         }
         let symbol = match expression {
-            DataExpression::Variable(from) => state.symbols.get(from).copied(),
+            DataExpression::Variable(from) => state.symbolic_values.get(from).copied(),
             _ => None,
         };
-        match (symbol, value(self.program, expression, &state.values)) {
+        match (symbol, constant_value(self.program, expression, &state.values)) {
             (Some(symbol), _) => {
                 state.forget(target, self.names);
-                Rc::make_mut(&mut state.symbols).insert(target, symbol);
+                Rc::make_mut(&mut state.symbolic_values).insert(target, symbol);
             }
             (None, Some(value)) => {
                 state.forget(target, self.names);
                 Rc::make_mut(&mut state.values).insert(target, value);
             }
-            (None, None) => state.give(node, target, self),
+            (None, None) => state.assign_unknown(node, target, self),
         }
     }
 
-    fn open(&self, node: CodeNodeId, open: &Open, state: &mut ConstantState) {
+    fn open(&self, node: CodeNodeId, open: &OpenStatement, state: &mut ConstantState) {
         let unit = match open.new_unit {
             Some(variable) => {
-                state.give(node, variable, self);
-                Some(IoUnit::Given(node, variable))
+                state.assign_unknown(node, variable, self);
+                Some(IoUnit::Symbolic(node, variable))
             }
             None => open.unit.as_ref().and_then(|unit| state.unit(self.program, Some(unit))),
         };
@@ -167,24 +171,33 @@ impl ConstantFlow<'_> {
         let is_connected =
             state.connections.sources(unit).iter().all(|source| matches!(source, ConnectionSource::Open(_)));
         if open.file.is_some() || !is_connected {
-            let is_constant = value_of_name(self.program, open, state).is_some();
+            let is_constant = constant_file_name(self.program, open, state).is_some();
             state.connections.open(unit, node, is_constant, self.names);
         }
     }
 }
 
 /// Returns the value of FILE=, if it is a constant.
-pub(super) fn value_of_name(program: &InlinedProgram, open: &Open, state: &ConstantState) -> Option<String> {
-    match value(program, open.file.as_ref()?, &state.values)? {
+pub(super) fn constant_file_name(
+    program: &InlinedProgram,
+    open: &OpenStatement,
+    state: &ConstantState,
+) -> Option<String> {
+    match constant_value(program, open.file.as_ref()?, &state.values)? {
         Value::Character(text) => Some(String::from_utf8_lossy(&text).into_owned()),
         _ => None,
     }
 }
 
 /// Computes the known values and unit connections before each node.
-pub(super) fn states(graph: &Flow<'_>, names: &FileNames) -> Vec<Option<ConstantState>> {
-    let Flow { program, order, position: positions, .. } = graph;
-    let flow = ConstantFlow { program, names, interesting: interesting(graph, true), units: interesting(graph, false) };
+pub(super) fn constant_states(graph: &ProgramFlow<'_>, names: &FileNames) -> Vec<Option<ConstantState>> {
+    let ProgramFlow { program, order, position: positions, .. } = graph;
+    let flow = ConstantFlow {
+        program,
+        names,
+        is_tracked: tracked_variables(graph, true),
+        affects_unit: tracked_variables(graph, false),
+    };
     let mut before: Vec<Option<ConstantState>> = vec![None; program.nodes.len()];
     let mut after = before.clone();
     let mut pending = BTreeSet::from([positions[program.entry]]);
@@ -203,7 +216,7 @@ pub(super) fn states(graph: &Flow<'_>, names: &FileNames) -> Vec<Option<Constant
             if (from.len() > 1 || is_come_back_to) && before[node].as_ref() == Some(&state) {
                 continue;
             }
-            after[node] = Some(flow.after(node, state.clone()));
+            after[node] = Some(flow.state_after(node, state.clone()));
             before[node] = Some(state);
             for next in successors(&program.nodes[node].kind) {
                 if positions[next] > index {
@@ -220,17 +233,17 @@ pub(super) fn states(graph: &Flow<'_>, names: &FileNames) -> Vec<Option<Constant
 
 /// Returns the variables on which unit numbers depend. With `with_values`, also includes the variables in file names
 /// and in the bounds of loops that contain READs.
-fn interesting(graph: &Flow<'_>, with_values: bool) -> Vec<bool> {
+fn tracked_variables(graph: &ProgramFlow<'_>, with_values: bool) -> Vec<bool> {
     let program = graph.program;
     let mut is_relevant = vec![false; program.variables.len()];
     let mark = |expression: &DataExpression, is_relevant: &mut Vec<bool>| {
-        expression.variables(&mut |variable| is_relevant[variable.index()] = true);
+        expression.for_each_variable(&mut |variable| is_relevant[variable.index()] = true);
     };
     for &node in &graph.order {
         match &program.nodes[node].kind {
             NodeKind::Read(read) => read.unit.iter().for_each(|unit| mark(unit, &mut is_relevant)),
             NodeKind::Position(unit, ..) => mark(unit, &mut is_relevant),
-            NodeKind::Do(do_loop) if with_values && graph.reads_in_rounds(node) => {
+            NodeKind::Do(do_loop) if with_values && graph.loop_has_reads(node) => {
                 [&do_loop.lower, &do_loop.upper].into_iter().for_each(|bound| mark(bound, &mut is_relevant))
             }
             NodeKind::Open(open) => {
@@ -263,14 +276,14 @@ fn interesting(graph: &Flow<'_>, with_values: bool) -> Vec<bool> {
 
 /// Evaluates an expression with the known values. Only the expression's own variables are copied into the evaluator,
 /// because a program has thousands of variables.
-pub(super) fn evaluated<R>(
+pub(super) fn evaluate_with<R>(
     program: &InlinedProgram,
     expression: &DataExpression,
     known_values: &ConstantValues,
     evaluate: impl Fn(&DataEvaluator<'_>, &DataExpression) -> R,
 ) -> R {
     let mut used_variables = Vec::new();
-    expression.variables(&mut |variable| used_variables.push(variable));
+    expression.for_each_variable(&mut |variable| used_variables.push(variable));
     let number = |variable| {
         DataVariableId(used_variables.iter().position(|candidate| *candidate == variable).unwrap_or_default() as u32)
     };
@@ -283,13 +296,13 @@ pub(super) fn evaluated<R>(
         }
     }
     evaluate(
-        &DataEvaluator { variables: &variables, cells: &cells, counts_broken: true, bound: None },
+        &DataEvaluator { variables: &variables, store: &cells, uses_violating_values: true, bound_variable: None },
         &renamed_by(expression, &number),
     )
 }
 
 /// Returns the value of an expression, if it is constant.
-pub(super) fn value(
+pub(super) fn constant_value(
     program: &InlinedProgram,
     expression: &DataExpression,
     known_values: &ConstantValues,
@@ -298,9 +311,11 @@ pub(super) fn value(
         return Some(value.clone());
     }
     let mut is_known = true;
-    expression.variables(&mut |variable| is_known &= known_values.contains_key(&variable));
+    expression.for_each_variable(&mut |variable| is_known &= known_values.contains_key(&variable));
     if !is_known || expression.has_unknown() {
         return None;
     }
-    evaluated(program, expression, known_values, |evaluator, renamed_expression| evaluator.scalar(renamed_expression))
+    evaluate_with(program, expression, known_values, |evaluator, renamed_expression| {
+        evaluator.evaluate_scalar(renamed_expression)
+    })
 }

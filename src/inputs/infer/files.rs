@@ -7,10 +7,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use rustc_hash::FxHashMap;
 
-use super::conditions::Flow;
+use super::conditions::ProgramFlow;
 use super::connections::{ConnectionSource, FileNames, IoUnit};
 use super::constants::{self, ConstantState};
-use crate::code::{CodeNodeId, NodeKind, Open, Positioning};
+use crate::code::{CodeNodeId, NodeKind, OpenStatement, Positioning};
 use crate::inline::InlinedProgram;
 use crate::plan::{PlanFile, Step};
 
@@ -20,30 +20,30 @@ pub(super) struct DataFiles {
     pub files: Vec<PlanFile>,
     /// For each file, whether it is a text file that is read from the start.
     is_text: Vec<bool>,
-    of_read: FxHashMap<CodeNodeId, usize>,
+    file_by_read: FxHashMap<CodeNodeId, usize>,
     steps: FxHashMap<CodeNodeId, Vec<Step>>,
 }
 
 impl DataFiles {
     /// Finds the input files of a program.
-    pub(super) fn new(flow: &Flow<'_>, states: &[Option<ConstantState>], names: &FileNames) -> Self {
+    pub(super) fn new(flow: &ProgramFlow<'_>, states: &[Option<ConstantState>], names: &FileNames) -> Self {
         let mut search = FileSearch {
             flow,
             states,
             names,
             connections: Vec::new(),
-            joined: Vec::new(),
-            same_name: Vec::new(),
+            same_file_parents: Vec::new(),
+            same_name_parents: Vec::new(),
             reads: Vec::new(),
         };
-        search.join_named();
-        search.join_read();
-        search.files()
+        search.join_by_name();
+        search.join_by_read();
+        search.into_files()
     }
 
     /// Returns the file that a READ reads, if it is known.
-    pub(super) fn of_read(&self, node: CodeNodeId) -> Option<usize> {
-        self.of_read.get(&node).copied()
+    pub(super) fn file_of_read(&self, node: CodeNodeId) -> Option<usize> {
+        self.file_by_read.get(&node).copied()
     }
 
     /// Returns whether a file is a text file that is read from the start.
@@ -66,14 +66,14 @@ enum Connection {
 
 /// The state of the search for the input files of a program.
 struct FileSearch<'s, 'p> {
-    flow: &'s Flow<'p>,
+    flow: &'s ProgramFlow<'p>,
     states: &'s [Option<ConstantState>],
     names: &'s FileNames,
     connections: Vec<Connection>,
     /// A union-find structure that groups the connections which refer to the same file.
-    joined: Vec<usize>,
+    same_file_parents: Vec<usize>,
     /// A union-find structure that joins only OPENs with the same file name.
-    same_name: Vec<usize>,
+    same_name_parents: Vec<usize>,
     /// The READs, each with a connection that it uses.
     reads: Vec<(CodeNodeId, usize)>,
 }
@@ -92,15 +92,15 @@ impl FileSearch<'_, '_> {
             return index;
         }
         self.connections.push(connection);
-        self.joined.push(self.joined.len());
-        self.joined.len() - 1
+        self.same_file_parents.push(self.same_file_parents.len());
+        self.same_file_parents.len() - 1
     }
 
     /// Returns the union-find representative of a connection. Connections to the same file have the same
     /// representative.
     fn root(&self, mut connection: usize) -> usize {
-        while self.joined[connection] != connection {
-            connection = self.joined[connection];
+        while self.same_file_parents[connection] != connection {
+            connection = self.same_file_parents[connection];
         }
         connection
     }
@@ -108,18 +108,18 @@ impl FileSearch<'_, '_> {
     fn join(&mut self, left: usize, right: usize) {
         let (left_root, right_root) = (self.root(left), self.root(right));
         let (first, second) = (left_root.min(right_root), left_root.max(right_root));
-        self.joined[second] = first;
+        self.same_file_parents[second] = first;
     }
 
-    fn unit_of_open(&self, node: CodeNodeId, open: &Open) -> Option<IoUnit> {
+    fn unit_of_open(&self, node: CodeNodeId, open: &OpenStatement) -> Option<IoUnit> {
         match open.new_unit {
-            Some(variable) => Some(IoUnit::Given(node, variable)),
+            Some(variable) => Some(IoUnit::Symbolic(node, variable)),
             None => self.states[node].as_ref()?.unit(self.program(), Some(open.unit.as_ref()?)),
         }
     }
 
     /// Records that all OPENs which may have connected the unit of one READ refer to the same file.
-    fn join_read(&mut self) {
+    fn join_by_read(&mut self) {
         let program = self.flow.program;
         for &node in &self.flow.order {
             let NodeKind::Read(read) = &program.nodes[node].kind else { continue };
@@ -142,14 +142,14 @@ impl FileSearch<'_, '_> {
                 }
                 (Some(&first), _) => first,
                 (None, IoUnit::Number(_)) => self.index(Connection::Default(unit)),
-                (None, IoUnit::Given(..)) => continue,
+                (None, IoUnit::Symbolic(..)) => continue,
             };
             open_connections.iter().for_each(|&open_connection| self.join(connection, open_connection));
             self.reads.push((node, connection));
         }
     }
 
-    fn opens(&self) -> Vec<(CodeNodeId, &Open)> {
+    fn opens(&self) -> Vec<(CodeNodeId, &OpenStatement)> {
         let open = |&node: &CodeNodeId| match &self.flow.program.nodes[node].kind {
             NodeKind::Open(open) => Some((node, open.as_ref())),
             _ => None,
@@ -158,7 +158,7 @@ impl FileSearch<'_, '_> {
     }
 
     /// Records that OPENs with the same unit and the same file name refer to the same file.
-    fn join_named(&mut self) {
+    fn join_by_name(&mut self) {
         let mut first_connections: BTreeMap<(Option<i128>, Option<String>), usize> = BTreeMap::new();
         let program = self.flow.program;
         for &node in &self.flow.order {
@@ -166,11 +166,11 @@ impl FileSearch<'_, '_> {
             let Some(state) = &self.states[node] else { continue };
             let unit = match self.unit_of_open(node, open) {
                 Some(IoUnit::Number(number)) => Some(number),
-                Some(IoUnit::Given(..)) => None,
+                Some(IoUnit::Symbolic(..)) => None,
                 None => continue,
             };
             let index = self.index(Connection::Open(node));
-            let name = constants::value_of_name(program, open, state);
+            let name = constants::constant_file_name(program, open, state);
             if open.file.is_none() && unit.is_none() {
                 continue;
             }
@@ -179,7 +179,7 @@ impl FileSearch<'_, '_> {
                 self.join(first_connection, index);
                 continue;
             }
-            for earlier in state.connections.earlier(node, self.names).into_iter().flatten() {
+            for earlier in state.connections.earlier_opens(node, self.names).into_iter().flatten() {
                 let NodeKind::Open(earlier_open) = &program.nodes[earlier].kind else { continue };
                 if self.unit_of_open(earlier, earlier_open) == self.unit_of_open(node, open) {
                     let earlier_connection = self.index(Connection::Open(earlier));
@@ -187,11 +187,11 @@ impl FileSearch<'_, '_> {
                 }
             }
         }
-        self.same_name = (0..self.joined.len()).map(|index| self.root(index)).collect();
+        self.same_name_parents = (0..self.same_file_parents.len()).map(|index| self.root(index)).collect();
     }
 
     /// Returns the files that are read.
-    fn files(mut self) -> DataFiles {
+    fn into_files(mut self) -> DataFiles {
         let mut files = DataFiles::default();
         let mut files_by_root: BTreeMap<usize, usize> = BTreeMap::new();
         for (node, connection) in std::mem::take(&mut self.reads) {
@@ -199,13 +199,13 @@ impl FileSearch<'_, '_> {
                 let unit = match self.connections[connection] {
                     Connection::Default(IoUnit::STANDARD_INPUT) => "*".to_owned(),
                     Connection::Default(IoUnit::Number(unit)) => unit.to_string(),
-                    Connection::Default(IoUnit::Given(..)) | Connection::Open(_) => String::new(),
+                    Connection::Default(IoUnit::Symbolic(..)) | Connection::Open(_) => String::new(),
                 };
                 files.files.push(PlanFile { unit, ..PlanFile::default() });
                 files.is_text.push(true);
                 files.files.len() - 1
             });
-            files.of_read.insert(node, file);
+            files.file_by_read.insert(node, file);
         }
         let open_statements = self.opens();
         let file_of = |node: CodeNodeId| {
@@ -221,9 +221,9 @@ impl FileSearch<'_, '_> {
             {
                 plan_file.unit = unit.to_string();
             }
-            names[file].insert(self.same_name[index]);
+            names[file].insert(self.same_name_parents[index]);
             let name =
-                self.states[node].as_ref().and_then(|state| constants::value_of_name(self.program(), open, state));
+                self.states[node].as_ref().and_then(|state| constants::constant_file_name(self.program(), open, state));
             (plan_file.name, plan_file.expression) = match (names[file].len(), name) {
                 (1, Some(name)) => (Some(name), None),
                 (1, None) => (None, open.file_text.clone()),
@@ -237,20 +237,20 @@ impl FileSearch<'_, '_> {
         for &(node, open) in &open_statements {
             if let Some(file) = file_of(node) {
                 let step =
-                    self.opened(node, open, names[file].len() == 1, &|open_node| file_of(open_node) == Some(file));
+                    self.open_effect(node, open, names[file].len() == 1, &|open_node| file_of(open_node) == Some(file));
                 files.steps.extend(step.map(|step| (node, vec![step(file)])));
             }
         }
-        self.position(&mut files, &files_by_root, &file_of);
+        self.add_positioning_steps(&mut files, &files_by_root, &file_of);
         files
     }
 
     /// Returns the `Step` variant that describes the effect of an OPEN on its file, if the OPEN has an effect. `has_one_name`
     /// is true if all OPENs of the file use the same file name.
-    fn opened(
+    fn open_effect(
         &self,
         node: CodeNodeId,
-        open: &Open,
+        open: &OpenStatement,
         has_one_name: bool,
         opens_same_file: &dyn Fn(CodeNodeId) -> bool,
     ) -> Option<fn(usize) -> Step> {
@@ -258,8 +258,8 @@ impl FileSearch<'_, '_> {
         let unit = self.unit_of_open(node, open)?;
         let before = state.connections.sources(unit);
         let is_still = |source: &ConnectionSource| matches!(source, ConnectionSource::Open(earlier_open) if opens_same_file(*earlier_open));
-        let is_constant = open.file.is_none() || constants::value_of_name(self.program(), open, state).is_some();
-        let is_known = is_constant || state.connections.earlier(node, self.names).is_some();
+        let is_constant = open.file.is_none() || constants::constant_file_name(self.program(), open, state).is_some();
+        let is_known = is_constant || state.connections.earlier_opens(node, self.names).is_some();
         if open.file.is_none() && before.iter().all(|source| matches!(source, ConnectionSource::Open(_))) {
             return None;
         }
@@ -268,14 +268,14 @@ impl FileSearch<'_, '_> {
         }
         if before.iter().any(is_still) {
             // Reopening a file that is still connected does not change its position.
-            let is_certain = before.iter().all(|source| is_still(source) || *source == ConnectionSource::Never);
+            let is_certain = before.iter().all(|source| is_still(source) || *source == ConnectionSource::NeverOpened);
             return if is_certain { None } else { Some(Step::Move) };
         }
         Some(Step::Rewind)
     }
 
     /// Determines the effects of REWIND, BACKSPACE, ENDFILE and WRITE on files.
-    fn position(
+    fn add_positioning_steps(
         &self,
         files: &mut DataFiles,
         files_by_root: &BTreeMap<usize, usize>,
@@ -285,7 +285,7 @@ impl FileSearch<'_, '_> {
             let NodeKind::Position(unit, positioning, _) = &self.program().nodes[node].kind else { continue };
             let Some(state) = &self.states[node] else { continue };
             let Some(unit) = state.unit(self.program(), Some(unit)) else {
-                if matches!(positioning, Positioning::Rewind | Positioning::Back) {
+                if matches!(positioning, Positioning::Rewind | Positioning::Backspace) {
                     files.steps.insert(node, (0..files.files.len()).map(Step::Move).collect());
                 }
                 continue;
@@ -293,7 +293,7 @@ impl FileSearch<'_, '_> {
             let sources = state.connections.sources(unit);
             let affected_files = sources.iter().filter_map(|&source| match source {
                 ConnectionSource::Open(open) => file_of(open),
-                ConnectionSource::Never | ConnectionSource::Closed => {
+                ConnectionSource::NeverOpened | ConnectionSource::Closed => {
                     let index = self.find(Connection::Default(unit))?;
                     files_by_root.get(&self.root(index)).copied()
                 }
@@ -302,8 +302,8 @@ impl FileSearch<'_, '_> {
             let step = match positioning {
                 Positioning::Close => continue,
                 Positioning::Rewind if affected_files.len() == 1 => Step::Rewind,
-                Positioning::Back if affected_files.len() == 1 => Step::Back,
-                Positioning::Rewind | Positioning::Back | Positioning::Unknown => Step::Move,
+                Positioning::Backspace if affected_files.len() == 1 => Step::Back,
+                Positioning::Rewind | Positioning::Backspace | Positioning::Unknown => Step::Move,
             };
             files.steps.insert(node, affected_files.into_iter().map(step).collect());
         }

@@ -6,34 +6,34 @@ use std::collections::VecDeque;
 use fixedbitset::FixedBitSet;
 use rustc_hash::FxHashSet;
 
-use super::structure::{Common, MergePoint, Structure};
+use super::structure::{MergePoint, PlanBuilder, SharedNodes};
 use crate::code::{CodeNodeId, NodeKind, successors};
 
 /// The depth limit of a quick search from a READ. The quick search is tried before the whole graph is searched.
-const NEAR: usize = 200;
+const QUICK_SEARCH_DEPTH: usize = 200;
 
 /// The maximum number of nodes without READs that are duplicated in the reading plan when both sides of a branch share
 /// them.
-const MAX_REPEATED: usize = 48;
+const MAX_DUPLICATED_NODES: usize = 48;
 
-impl Structure<'_, '_> {
+impl PlanBuilder<'_, '_> {
     /// Returns the nodes that both paths after a branch reach before `join`. Returns `None` if there are no such nodes,
     /// or if the reading plan will repeat them on both paths.
-    pub(super) fn common(
+    pub(super) fn shared_nodes(
         &self,
         node: CodeNodeId,
         branches: [CodeNodeId; 2],
         join: Option<CodeNodeId>,
-    ) -> Option<Common> {
+    ) -> Option<SharedNodes> {
         if branches.iter().any(|&branch| Some(branch) == join || self.is_terminal[branch]) {
             return None;
         }
-        let [first, second] = branches.map(|branch| self.reached(branch, join));
+        let [first, second] = branches.map(|branch| self.reachable_nodes(branch, join));
         let common: FxHashSet<CodeNodeId> = first.intersection(&second).copied().collect();
         if !self.flow.has_reads(&common) {
             let is_tangle =
-                common.len() > MAX_REPEATED && !self.flow.has_reads(&first) && !self.flow.has_reads(&second);
-            return is_tangle.then(|| Common::Tangle(&first | &second));
+                common.len() > MAX_DUPLICATED_NODES && !self.flow.has_reads(&first) && !self.flow.has_reads(&second);
+            return is_tangle.then(|| SharedNodes::WithoutReads(&first | &second));
         }
         let before: FxHashSet<CodeNodeId> =
             first.union(&second).filter(|candidate| !common.contains(candidate)).copied().collect();
@@ -45,24 +45,29 @@ impl Structure<'_, '_> {
             return None;
         }
         let is_join = |successor: CodeNodeId| {
-            let to = self.through(successor, join);
-            Some(to) == join && self.jump(to).is_none()
+            let to = self.first_node_with_effect(successor, join);
+            Some(to) == join && self.jump_step(to).is_none()
         };
         let is_passed = before.iter().flat_map(enters).chain(branches).any(is_join);
-        Some(Common::Merge(MergePoint { at: merge_node, before, downstream: common, is_passed }))
+        Some(SharedNodes::Merge(MergePoint {
+            node: merge_node,
+            preceding_nodes: before,
+            downstream: common,
+            is_bypassed: is_passed,
+        }))
     }
 
     /// Returns the nodes that are reachable from `from` without passing `join`, the end of the input, or the head or
     /// exit of an enclosing loop.
-    pub(super) fn reached(&self, from: CodeNodeId, join: Option<CodeNodeId>) -> FxHashSet<CodeNodeId> {
+    pub(super) fn reachable_nodes(&self, from: CodeNodeId, join: Option<CodeNodeId>) -> FxHashSet<CodeNodeId> {
         let mut reachable = FxHashSet::default();
         let mut pending = vec![from];
         while let Some(node) = pending.pop() {
             if reachable.contains(&node) {
                 continue;
             }
-            let to = self.through(node, join);
-            let is_outside = Some(to) == join || self.is_terminal[node] || self.is_around(to);
+            let to = self.first_node_with_effect(node, join);
+            let is_outside = Some(to) == join || self.is_terminal[node] || self.is_enclosing_boundary(to);
             if !is_outside {
                 let mut current_node = node;
                 while reachable.insert(current_node) && current_node != to {
@@ -76,12 +81,12 @@ impl Structure<'_, '_> {
 
     /// Returns the first node from `from` onward that has an effect. The search stops early at `join` or at an
     /// enclosing loop.
-    fn through(&self, from: CodeNodeId, join: Option<CodeNodeId>) -> CodeNodeId {
+    fn first_node_with_effect(&self, from: CodeNodeId, join: Option<CodeNodeId>) -> CodeNodeId {
         let mut node = from;
         for _ in 0..self.program.nodes.len() {
             match &self.program.nodes[node].kind {
-                _ if Some(node) == join || self.is_around(node) => return node,
-                NodeKind::Pass(next) | NodeKind::Again(next) => node = *next,
+                _ if Some(node) == join || self.is_enclosing_boundary(node) => return node,
+                NodeKind::Pass(next) | NodeKind::LoopBack(next) => node = *next,
                 _ => return node,
             }
         }
@@ -89,15 +94,17 @@ impl Structure<'_, '_> {
     }
 
     /// Returns whether a node is the head or the exit target of an enclosing loop.
-    pub(super) fn is_around(&self, node: CodeNodeId) -> bool {
-        self.around.iter().any(|enclosure| enclosure.after == Some(node) || enclosure.head == Some(node))
+    pub(super) fn is_enclosing_boundary(&self, node: CodeNodeId) -> bool {
+        self.enclosures.iter().any(|enclosure| enclosure.after == Some(node) || enclosure.head == Some(node))
     }
 
     /// Returns whether a path from `from` may fail before it reaches a READ, `next`, or a node that is reachable from
     /// `next`.
     pub(super) fn may_fail(&self, from: CodeNodeId, next: CodeNodeId) -> bool {
         // Usually the paths join at once.
-        [NEAR, usize::MAX].into_iter().all(|max_steps| self.fails_outside(from, &self.downstream(next, max_steps)))
+        [QUICK_SEARCH_DEPTH, usize::MAX]
+            .into_iter()
+            .all(|max_steps| self.fails_outside(from, &self.downstream_nodes(next, max_steps)))
     }
 
     /// Returns whether a path from a node fails without passing a READ or one of the given nodes.
@@ -117,7 +124,7 @@ impl Structure<'_, '_> {
     }
 
     /// Returns `from` and the nodes that are reachable from it in at most `max_steps` steps.
-    fn downstream(&self, from: CodeNodeId, max_steps: usize) -> FixedBitSet {
+    fn downstream_nodes(&self, from: CodeNodeId, max_steps: usize) -> FixedBitSet {
         let mut reachable = FixedBitSet::with_capacity(self.program.nodes.len());
         let mut pending = VecDeque::from([from]);
         for _ in 0..max_steps {

@@ -7,46 +7,50 @@ use std::rc::Rc;
 use rustc_hash::FxHashSet;
 
 use super::constants;
-use super::structure::{Enclosure, Structure};
+use super::structure::{Enclosure, PlanBuilder};
 use crate::code::{CodeNodeId, NodeKind, successors};
 use crate::expression::{DataExpression, DataVariableId, Value};
 use crate::plan::{Count, Repeat, Step};
 
-impl Structure<'_, '_> {
+impl PlanBuilder<'_, '_> {
     /// Adds the plan steps for the loop that begins at `head`, and returns the node after the loop.
-    pub(super) fn repetition(&mut self, head: CodeNodeId, steps: &mut Vec<Step>) -> Option<CodeNodeId> {
+    pub(super) fn add_loop(&mut self, head: CodeNodeId, steps: &mut Vec<Step>) -> Option<CodeNodeId> {
         let nodes = Rc::clone(&self.loops[&head]);
         let (exits, join) = (self.exits(&nodes), self.join_of_exits(head));
         let after = match &self.program.nodes[head].kind {
-            NodeKind::Do(do_loop) if !self.is_dead(do_loop.after) => Some(do_loop.after),
+            NodeKind::Do(do_loop) if !self.always_fails(do_loop.after) => Some(do_loop.after),
             _ if self.flow.has_reads(&nodes) => join,
             _ => exits.iter().copied().max_by_key(|&exit| !self.is_terminal[exit]),
         };
         let is_inside = |node: CodeNodeId| {
-            self.around.last().is_none_or(|enclosure| enclosure.nodes.contains(&node) || enclosure.join == node)
+            self.enclosures.last().is_none_or(|enclosure| enclosure.nodes.contains(&node) || enclosure.join == node)
         };
         match after.zip(join) {
             // Some exits skip the code after the loop, as in a search. The loop and that code form a block that these
             // exits leave.
-            Some((after, join)) if after != join && is_inside(join) && !self.is_around(join) => {
-                let downstream = exits.iter().flat_map(|&exit| self.reached(exit, Some(join)));
+            Some((after, join)) if after != join && is_inside(join) && !self.is_enclosing_boundary(join) => {
+                let downstream = exits.iter().flat_map(|&exit| self.reachable_nodes(exit, Some(join)));
                 let nodes: Rc<FxHashSet<CodeNodeId>> = Rc::new(downstream.chain(nodes.iter().copied()).collect());
                 let mut block_steps = Vec::new();
-                self.around.push(Enclosure {
+                self.enclosures.push(Enclosure {
                     nodes: nodes.clone(),
                     join,
                     head: None,
                     after: Some(join),
-                    is_level: true,
+                    is_nesting_level: true,
                 });
-                self.rounds(head, Some(after), &mut block_steps);
-                block_steps.extend(self.sequence(after, Some(join)));
-                self.around.pop();
-                steps.push(if is_silent(&block_steps, 1) { self.forgotten(&nodes) } else { Step::Block(block_steps) });
+                self.add_iterations(head, Some(after), &mut block_steps);
+                block_steps.extend(self.build_sequence(after, Some(join)));
+                self.enclosures.pop();
+                steps.push(if only_changes_variables(&block_steps, 1) {
+                    self.forget_step(&nodes)
+                } else {
+                    Step::Block(block_steps)
+                });
                 Some(join)
             }
             _ => {
-                self.rounds(head, after, steps);
+                self.add_iterations(head, after, steps);
                 after
             }
         }
@@ -55,7 +59,7 @@ impl Structure<'_, '_> {
     /// Returns the targets of the edges that leave the given nodes, excluding failures.
     fn exits(&self, nodes: &FxHashSet<CodeNodeId>) -> BTreeSet<CodeNodeId> {
         let next = nodes.iter().flat_map(|&node| successors(&self.program.nodes[node].kind));
-        next.filter(|next| !nodes.contains(next) && !self.is_dead(*next)).collect()
+        next.filter(|next| !nodes.contains(next) && !self.always_fails(*next)).collect()
     }
 
     /// Returns the node at which the exits of a loop join.
@@ -63,70 +67,77 @@ impl Structure<'_, '_> {
         let mut downstream = self.postdominators.dominators(head).into_iter().flatten();
         let join =
             downstream.find(|node| !self.loops[&head].contains(node)).filter(|&node| node < self.program.nodes.len());
-        match self.around.last() {
+        match self.enclosures.last() {
             // The loop exits to the continuation of the enclosing block.
-            Some(enclosure) if enclosure.head.is_none() => Some(enclosure.confined(join)),
+            Some(enclosure) if enclosure.head.is_none() => Some(enclosure.confined_join(join)),
             _ => join,
         }
     }
 
     /// Adds the plan steps for the loop at `head`, up to the node `after`.
-    fn rounds(&mut self, head: CodeNodeId, after: Option<CodeNodeId>, steps: &mut Vec<Step>) {
+    fn add_iterations(&mut self, head: CodeNodeId, after: Option<CodeNodeId>, steps: &mut Vec<Step>) {
         let nodes = Rc::clone(&self.loops[&head]);
         if !self.flow.has_reads(&nodes) {
             return match after {
-                Some(after) => self.skip(&nodes, after, steps),
-                None => steps.push(self.lost(head)),
+                Some(after) => self.add_summary(&nodes, after, steps),
+                None => steps.push(self.lost_step(head)),
             };
         }
-        self.around.push(Enclosure { nodes: Rc::clone(&nodes), join: head, head: Some(head), after, is_level: true });
+        self.enclosures.push(Enclosure {
+            nodes: Rc::clone(&nodes),
+            join: head,
+            head: Some(head),
+            after,
+            is_nesting_level: true,
+        });
         let repeat = match &self.program.nodes[head].kind {
             NodeKind::Do(do_loop) => {
-                let body = self.sequence(do_loop.body, Some(head));
+                let body = self.build_sequence(do_loop.body, Some(head));
                 let count = do_loop.step.map(|step| Count {
                     variable: do_loop.variable,
-                    lower: self.known(head, &do_loop.lower),
-                    upper: self.known(head, &do_loop.upper),
+                    lower: self.with_constant_value(head, &do_loop.lower),
+                    upper: self.with_constant_value(head, &do_loop.upper),
                     step,
                 });
                 match count {
-                    None => self.lost(head),
-                    Some(_) if is_silent(&body, 0) => self.forgotten(&nodes),
+                    None => self.lost_step(head),
+                    Some(_) if only_changes_variables(&body, 0) => self.forget_step(&nodes),
                     Some(_) => Step::Repeat(Repeat { count, of: body }),
                 }
             }
             _ => {
                 let mut body = Vec::new();
-                if let Some(next) = self.step(head, &mut body) {
-                    body.extend(self.sequence(next, Some(head)));
+                if let Some(next) = self.add_step(head, &mut body) {
+                    body.extend(self.build_sequence(next, Some(head)));
                 }
                 Step::Repeat(Repeat { count: None, of: body })
             }
         };
-        self.around.pop();
+        self.enclosures.pop();
         steps.push(repeat);
     }
 
     /// Adds the plan steps that summarise a set of nodes without READs, up to the node `after`. Any exit from the set
     /// may be taken.
-    pub(super) fn skip(&mut self, nodes: &FxHashSet<CodeNodeId>, after: CodeNodeId, steps: &mut Vec<Step>) {
-        steps.push(self.forgotten(nodes));
+    pub(super) fn add_summary(&mut self, nodes: &FxHashSet<CodeNodeId>, after: CodeNodeId, steps: &mut Vec<Step>) {
+        steps.push(self.forget_step(nodes));
         for exit in self.exits(nodes).into_iter().filter(|&exit| exit != after) {
-            self.ways(&DataExpression::Unknown, exit, after, Some(after), steps);
+            self.add_branch_sides(&DataExpression::Unknown, exit, after, Some(after), steps);
         }
     }
 
     /// Returns a `Step::Forget` for the variables that the given nodes change.
-    fn forgotten(&self, nodes: &FxHashSet<CodeNodeId>) -> Step {
-        let mut changed: Vec<DataVariableId> = self.flow.changed(nodes).into_iter().collect();
+    fn forget_step(&self, nodes: &FxHashSet<CodeNodeId>) -> Step {
+        let mut changed: Vec<DataVariableId> = self.flow.changed_variables(nodes).into_iter().collect();
         changed.sort_unstable();
         Step::Forget(changed)
     }
 
     /// Replaces an expression by its value, if the expression is constant just before `node`.
-    fn known(&self, node: CodeNodeId, expression: &DataExpression) -> DataExpression {
-        let value =
-            self.states[node].as_ref().and_then(|state| constants::value(self.program, expression, &state.values));
+    fn with_constant_value(&self, node: CodeNodeId, expression: &DataExpression) -> DataExpression {
+        let value = self.states[node]
+            .as_ref()
+            .and_then(|state| constants::constant_value(self.program, expression, &state.values));
         match value {
             Some(value @ Value::Integer(_)) => DataExpression::Constant(value),
             _ => expression.clone(),
@@ -136,11 +147,11 @@ impl Structure<'_, '_> {
 
 /// Returns whether plan steps have no effect other than to change variables and to jump out of at most `depth`
 /// enclosing loops and blocks.
-fn is_silent(steps: &[Step], depth: usize) -> bool {
+fn only_changes_variables(steps: &[Step], depth: usize) -> bool {
     steps.iter().all(|step| match step {
         Step::Set(..) | Step::Allocate(..) | Step::Forget(_) => true,
-        Step::Either(branches) => branches.iter().all(|branch| is_silent(&branch.of, depth)),
-        Step::Repeat(Repeat { of: body, .. }) | Step::Block(body) => is_silent(body, depth + 1),
+        Step::Either(branches) => branches.iter().all(|branch| only_changes_variables(&branch.of, depth)),
+        Step::Repeat(Repeat { of: body, .. }) | Step::Block(body) => only_changes_variables(body, depth + 1),
         Step::Exit(_, level) | Step::Cycle(_, level) => (1..=depth).contains(level),
         Step::Read(_) | Step::Rewind(_) | Step::Back(_) | Step::Move(_) | Step::Reopen(_) | Step::Lost(_) => false,
     })

@@ -13,6 +13,6 @@ mod reads;
 mod statuses;
 mod structure;
 
-pub(super) use conditions::Flow;
+pub(super) use conditions::ProgramFlow;
 pub(super) use statuses::thread_statuses;
-pub(super) use structure::plan;
+pub(super) use structure::build_plan;

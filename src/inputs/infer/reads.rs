@@ -1,40 +1,47 @@
 //! Builds the READ steps of a reading plan: the file, the items, the conditions that must hold afterwards, and the
 //! program's error handling.
 
-use super::structure::Structure;
+use super::structure::PlanBuilder;
 use crate::code::{CodeLine, CodeNodeId, InputItem, NodeKind, ReadForm, ReadStatement, defined_variables, successors};
 use crate::data::FormatSpecification;
-use crate::expression::{DataExpression, text};
+use crate::expression::{DataExpression, expression_text};
 use crate::plan::*;
 
-impl Structure<'_, '_> {
+impl PlanBuilder<'_, '_> {
     /// Adds the plan step for a READ and returns the next node.
-    pub(super) fn read(&mut self, node: CodeNodeId, read: &ReadStatement, steps: &mut Vec<Step>) -> Option<CodeNodeId> {
-        let file = self.files.of_read(node);
-        let form = self.form(read, file.is_none_or(|file| self.files.is_text(file)));
+    pub(super) fn add_read(
+        &mut self,
+        node: CodeNodeId,
+        read: &ReadStatement,
+        steps: &mut Vec<Step>,
+    ) -> Option<CodeNodeId> {
+        let file = self.files.file_of_read(node);
+        let form = self.planned_form(read, file.is_none_or(|file| self.files.is_text(file)));
         let Some(file) = file else {
             // These forms do not read text files, so the text files can still be checked.
-            if matches!(read.form, ReadForm::Other("unformatted" | "direct access" | "stream access")) {
-                return self.read_otherwise(node, read, steps);
+            if matches!(read.form, ReadForm::Unmodelled("unformatted" | "direct access" | "stream access")) {
+                return self.add_non_text_read(node, read, steps);
             }
-            steps.push(self.lost(node));
+            steps.push(self.lost_step(node));
             return None;
         };
-        let join = self.join(node);
-        let end = read.end.map(|end| self.caught(end, join, read.next));
-        let error = read.error.map(|error| self.caught(error, join, read.next));
+        let join = self.join_node(node);
+        let end = read.on_end_of_file.map(|end| self.read_handler(end, join, read.next));
+        let error = read.on_error.map(|error| self.read_handler(error, join, read.next));
         let site = self.program.nodes[node].site;
-        let needs = self.needs.get(&node).map_or(&[] as &[_], Vec::as_slice);
+        let needs = self.conditions_by_read.get(&node).map_or(&[] as &[_], Vec::as_slice);
         // A condition for the case in which the branch to the READ is not taken is not worth reporting here.
         let defined = defined_variables(read);
         let is_tested = |part: &DataExpression| {
-            self.tested.contains(part) && !part.has_unknown() && !part.mentions(&|variable| defined.contains(&variable))
+            self.enclosing_conditions.contains(part)
+                && !part.has_unknown()
+                && !part.mentions(&|variable| defined.contains(&variable))
         };
         let needs = needs
             .iter()
             .filter(|requirement| !matches!(&requirement.condition, DataExpression::Or(parts) if parts.iter().any(is_tested)))
             .map(|requirement| PlanNeed {
-                text: text(&requirement.condition, &self.program.variables, false),
+                text: expression_text(&requirement.condition, &self.program.variables, false),
                 condition: requirement.condition.clone(),
                 failure: FailurePoint { at: plan_site(requirement.site), message: requirement.message.clone() },
                 is_approximate: requirement.is_approximate,
@@ -59,15 +66,15 @@ impl Structure<'_, '_> {
             steps.push(Step::Read(Box::new(step)));
             return Some(read.next);
         }
-        step.then = self.sequence(read.next, join);
+        step.then = self.build_sequence(read.next, join);
         steps.push(Step::Read(Box::new(step)));
         join
     }
 
     /// Returns a `Step::Lost`, after which the input is unknown. If the node leads only to unmodelled code, the step
     /// has the location of that code.
-    pub(super) fn lost(&self, mut node: CodeNodeId) -> Step {
-        let leads_to_unmodelled_code = |next: &CodeNodeId| !self.flow.is_end[*next];
+    pub(super) fn lost_step(&self, mut node: CodeNodeId) -> Step {
+        let leads_to_unmodelled_code = |next: &CodeNodeId| !self.flow.is_end_of_input[*next];
         while self.is_terminal[node]
             && let Some(next) = successors(&self.program.nodes[node].kind).into_iter().find(leads_to_unmodelled_code)
         {
@@ -78,34 +85,39 @@ impl Structure<'_, '_> {
 
     /// Handles a READ from a file that is not a text file. Only the variables that the READ defines and the READ's
     /// successors matter.
-    fn read_otherwise(&mut self, node: CodeNodeId, read: &ReadStatement, steps: &mut Vec<Step>) -> Option<CodeNodeId> {
+    fn add_non_text_read(
+        &mut self,
+        node: CodeNodeId,
+        read: &ReadStatement,
+        steps: &mut Vec<Step>,
+    ) -> Option<CodeNodeId> {
         steps.push(Step::Forget(defined_variables(read)));
-        if read.end.is_none() && read.error.is_none() {
+        if read.on_end_of_file.is_none() && read.on_error.is_none() {
             return Some(read.next);
         }
-        let join = self.join(node);
+        let join = self.join_node(node);
         let mut branches = Vec::new();
-        for target in [read.end, read.error].into_iter().flatten() {
-            if self.is_dead(target) {
+        for target in [read.on_end_of_file, read.on_error].into_iter().flatten() {
+            if self.always_fails(target) {
                 continue;
             }
-            branches.push(Branch { when: DataExpression::Unknown, of: self.sequence(target, join) });
+            branches.push(Branch { when: DataExpression::Unknown, of: self.build_sequence(target, join) });
         }
-        branches.push(Branch { when: DataExpression::logical(true), of: self.sequence(read.next, join) });
+        branches.push(Branch { when: DataExpression::logical(true), of: self.build_sequence(read.next, join) });
         steps.push(Step::Either(branches));
         join
     }
 
-    fn caught(&mut self, target: CodeNodeId, join: Option<CodeNodeId>, next: CodeNodeId) -> Caught {
-        if self.is_dead(target) {
-            return Caught::Fails(self.failure(target));
+    fn read_handler(&mut self, target: CodeNodeId, join: Option<CodeNodeId>, next: CodeNodeId) -> Caught {
+        if self.always_fails(target) {
+            return Caught::Fails(self.first_failure(target));
         }
-        let steps = self.sequence(target, join);
+        let steps = self.build_sequence(target, join);
         if self.may_fail(target, next) { Caught::Perhaps(steps) } else { Caught::Steps(steps) }
     }
 
     /// Returns the first failure that is reachable from `from`. All paths from that node must fail.
-    fn failure(&self, from: CodeNodeId) -> FailurePoint {
+    fn first_failure(&self, from: CodeNodeId) -> FailurePoint {
         let mut node = from;
         for _ in 0..self.program.nodes.len() {
             if let NodeKind::Fail(message) = &self.program.nodes[node].kind {
@@ -117,10 +129,10 @@ impl Structure<'_, '_> {
         FailurePoint { at: plan_site(self.program.nodes[from].site), message: String::new() }
     }
 
-    fn form(&self, read: &ReadStatement, is_text: bool) -> PlannedForm {
+    fn planned_form(&self, read: &ReadStatement, is_text: bool) -> PlannedForm {
         match &read.form {
             ReadForm::UsedNamelist(group) => PlannedForm::Other(format!("&{}", group.name)),
-            ReadForm::Other(reason) => PlannedForm::Other((*reason).to_owned()),
+            ReadForm::Unmodelled(reason) => PlannedForm::Other((*reason).to_owned()),
             _ if !is_text => PlannedForm::Other("not read from the start of a string".to_owned()),
             ReadForm::List => PlannedForm::List,
             ReadForm::Formatted(format) if FormatSpecification::parse(format).is_none() => {

@@ -3,7 +3,7 @@
 use camfort_source::limits;
 use rustc_hash::FxHashMap;
 
-use super::constants::{ConstantValues, evaluated, value};
+use super::constants::{ConstantValues, constant_value, evaluate_with};
 use crate::code::{CodeNodeId, NodeKind, changed_variables, successors};
 use crate::expression::{DataExpression, DataType, DataVariableId, Value};
 use crate::inline::InlinedProgram;
@@ -18,9 +18,10 @@ const MAX_VISITED: usize = 2_000;
 pub(crate) fn thread_statuses(program: &mut InlinedProgram) {
     for node in 0..program.nodes.len() {
         let NodeKind::Read(read) = &program.nodes[node].kind else { continue };
-        let handlers = [read.end, read.error].map(|handler| certain_failure(program, handler?).or(handler));
+        let handlers =
+            [read.on_end_of_file, read.on_error].map(|handler| certain_failure(program, handler?).or(handler));
         if let NodeKind::Read(read) = &mut program.nodes[node].kind {
-            [read.end, read.error] = handlers;
+            [read.on_end_of_file, read.on_error] = handlers;
         }
     }
     for node in 0..program.nodes.len() {
@@ -30,7 +31,7 @@ pub(crate) fn thread_statuses(program: &mut InlinedProgram) {
             continue;
         };
         let (status, value, next) = (*status, value.clone(), *next);
-        if let Some(target) = threaded(program, next, status, &value)
+        if let Some(target) = thread_path(program, next, status, &value)
             && let NodeKind::Assign(_, _, next) = &mut program.nodes[node].kind
         {
             *next = target;
@@ -40,7 +41,7 @@ pub(crate) fn thread_statuses(program: &mut InlinedProgram) {
 
 /// Follows a path from `from` past a branch that the known value of `variable` decides, directly or indirectly. Copies
 /// the nodes before the branch, and returns the new start of the path.
-fn threaded(
+fn thread_path(
     program: &mut InlinedProgram,
     from: CodeNodeId,
     variable: DataVariableId,
@@ -54,7 +55,7 @@ fn threaded(
         match &program.nodes[node].kind {
             NodeKind::Pass(next) => node = *next,
             NodeKind::Branch(condition, then_node, else_node) => {
-                match decided(program, condition, &known_values) {
+                match evaluate_condition(program, condition, &known_values) {
                     Some(is_true) => node = if is_true { *then_node } else { *else_node },
                     None => break,
                 }
@@ -84,11 +85,17 @@ fn threaded(
 }
 
 /// Evaluates a condition that depends only on known variables.
-fn decided(program: &InlinedProgram, condition: &DataExpression, known_values: &ConstantValues) -> Option<bool> {
+fn evaluate_condition(
+    program: &InlinedProgram,
+    condition: &DataExpression,
+    known_values: &ConstantValues,
+) -> Option<bool> {
     if !condition.mentions(&|variable| known_values.contains_key(&variable)) {
         return None;
     }
-    evaluated(program, condition, known_values, |evaluator, renamed_condition| evaluator.truth(renamed_condition))
+    evaluate_with(program, condition, known_values, |evaluator, renamed_condition| {
+        evaluator.evaluate_condition(renamed_condition)
+    })
 }
 
 /// Applies the effect of a node to the known values.
@@ -98,7 +105,7 @@ fn execute(program: &InlinedProgram, node: CodeNodeId, known_values: &mut Consta
         NodeKind::Assign(DataExpression::Variable(variable), assigned, _)
             if holds_default_integers(program, *variable) =>
         {
-            value(program, assigned, known_values)
+            constant_value(program, assigned, known_values)
                 .filter(|constant| matches!(constant, Value::Integer(_)))
                 .map(|value| (*variable, value))
         }
@@ -129,11 +136,15 @@ fn certain_failure(program: &InlinedProgram, from: CodeNodeId) -> Option<CodeNod
         match &program.nodes[node].kind {
             NodeKind::Fail(_) => failure = failure.or(is_decided.then_some(node)),
             NodeKind::Read(_) if known_values.is_empty() => return None,
-            NodeKind::Stop | NodeKind::Lost => return None,
-            NodeKind::Branch(condition, then_node, else_node) => match decided(program, condition, &known_values) {
-                Some(is_true) => pending.push((if is_true { *then_node } else { *else_node }, known_values, true)),
-                None => pending.extend([(*then_node, known_values.clone(), false), (*else_node, known_values, false)]),
-            },
+            NodeKind::Stop | NodeKind::Unmodelled => return None,
+            NodeKind::Branch(condition, then_node, else_node) => {
+                match evaluate_condition(program, condition, &known_values) {
+                    Some(is_true) => pending.push((if is_true { *then_node } else { *else_node }, known_values, true)),
+                    None => {
+                        pending.extend([(*then_node, known_values.clone(), false), (*else_node, known_values, false)])
+                    }
+                }
+            }
             kind => pending.extend(successors(kind).into_iter().map(|next| (next, known_values.clone(), is_decided))),
         }
     }

@@ -12,7 +12,7 @@ use petgraph::algo::dominators::{self, Dominators};
 use petgraph::graphmap::DiGraphMap;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::conditions::{Flow, Needs};
+use super::conditions::{ConditionsByRead, ProgramFlow};
 use super::connections::FileNames;
 use super::constants::{self, ConstantState};
 use super::files::DataFiles;
@@ -35,100 +35,106 @@ pub(super) struct Enclosure {
     /// The node to which an exit jumps, if there are exits.
     pub(super) after: Option<CodeNodeId>,
     /// Whether the loop or block counts as a nesting level in `Step::Exit` and `Step::Cycle`.
-    pub(super) is_level: bool,
+    pub(super) is_nesting_level: bool,
 }
 
 impl Enclosure {
     /// Returns `join` if that node is inside this loop or block, and otherwise the node at which the exits of the loop
     /// or block join.
-    pub(super) fn confined(&self, join: Option<CodeNodeId>) -> CodeNodeId {
+    pub(super) fn confined_join(&self, join: Option<CodeNodeId>) -> CodeNodeId {
         join.filter(|node| self.nodes.contains(node)).unwrap_or(self.join)
     }
 }
 
 /// A node at which some paths after a branch join, while others bypass it.
 pub(super) struct MergePoint {
-    pub(super) at: CodeNodeId,
-    pub(super) before: FxHashSet<CodeNodeId>,
+    pub(super) node: CodeNodeId,
+    pub(super) preceding_nodes: FxHashSet<CodeNodeId>,
     /// The nodes from the merge point up to the node where all paths join.
     pub(super) downstream: FxHashSet<CodeNodeId>,
     /// Whether some path bypasses the merge point and leads directly to the node where all paths join.
-    pub(super) is_passed: bool,
+    pub(super) is_bypassed: bool,
 }
 
 /// The nodes that the paths after a branch share before their join.
-pub(super) enum Common {
+pub(super) enum SharedNodes {
     /// The shared nodes read input.
     Merge(MergePoint),
     /// The shared nodes read nothing, and are too many to duplicate.
-    Tangle(FxHashSet<CodeNodeId>),
+    WithoutReads(FxHashSet<CodeNodeId>),
 }
 
 /// Builds the reading plan of a program.
-pub(crate) fn plan(name: &str, program: &InlinedProgram, flow: &Flow<'_>, needs: &Needs) -> Plan {
+pub(crate) fn build_plan(
+    name: &str,
+    program: &InlinedProgram,
+    flow: &ProgramFlow<'_>,
+    needs: &ConditionsByRead,
+) -> Plan {
     let names = FileNames::new(program);
-    let states = constants::states(flow, &names);
+    let states = constants::constant_states(flow, &names);
     let files = DataFiles::new(flow, &states, &names);
     let end = program.nodes.len();
-    let (loops, is_terminal) = (loops(flow), terminal(flow));
-    let structure = Structure {
+    let (loops, is_terminal) = (nodes_by_loop(flow), terminal_nodes(flow));
+    let structure = PlanBuilder {
         program,
         flow,
-        needs,
+        conditions_by_read: needs,
         files: &files,
         states: &states,
         postdominators: postdominators(flow, &is_terminal, &loops, end),
         is_terminal: &is_terminal,
         loops: loops.into_iter().map(|(head, nodes)| (head, Rc::new(nodes))).collect(),
-        count: 0,
+        step_count: 0,
         in_progress: FxHashSet::default(),
-        around: Vec::new(),
-        tested: Vec::new(),
+        enclosures: Vec::new(),
+        enclosing_conditions: Vec::new(),
     };
     let mut structure = structure;
-    let mut steps = structure.sequence(program.entry, None);
+    let mut steps = structure.build_sequence(program.entry, None);
     slice(&mut steps);
-    let files = in_order(files.files, &mut steps);
+    let files = sort_by_first_read(files.files, &mut steps);
     Plan {
         program: name.to_owned(),
         sources: program.files.clone(),
         files,
         variables: program.variables.clone(),
         steps,
-        not_given: program.not_given.clone(),
+        not_given: program.missing_procedures.clone(),
         is_approximate: false,
     }
 }
 
 /// Sorts the input files of a reading plan by their first READ. Files without a known first READ come last.
-fn in_order(files: Vec<PlanFile>, steps: &mut [Step]) -> Vec<PlanFile> {
+fn sort_by_first_read(files: Vec<PlanFile>, steps: &mut [Step]) -> Vec<PlanFile> {
     let mut order = Vec::new();
-    each_file(steps, &mut |file, is_read| {
+    for_each_file(steps, &mut |file, is_read| {
         if is_read && !order.contains(file) {
             order.push(*file);
         }
     });
     order.extend((0..files.len()).filter(|file| !order.contains(file)).collect::<Vec<_>>());
-    each_file(steps, &mut |file, _| *file = order.iter().position(|candidate| candidate == file).unwrap_or(*file));
+    for_each_file(steps, &mut |file, _| *file = order.iter().position(|candidate| candidate == file).unwrap_or(*file));
     order.into_iter().map(|file| files[file].clone()).collect()
 }
 
 /// Calls `visit` for each file index in the steps. The second argument is `true` if the step reads the file.
-fn each_file(steps: &mut [Step], visit: &mut dyn FnMut(&mut usize, bool)) {
+fn for_each_file(steps: &mut [Step], visit: &mut dyn FnMut(&mut usize, bool)) {
     for step in steps {
         match step {
             Step::Read(read) => visit(&mut read.file, true),
             Step::Rewind(file) | Step::Back(file) | Step::Move(file) | Step::Reopen(file) => visit(file, false),
             _ => {}
         }
-        step.parts_mut().into_iter().for_each(|part| each_file(part, visit));
+        step.nested_steps_mut().into_iter().for_each(|part| for_each_file(part, visit));
     }
 }
 
 /// Returns, for each node, whether it leads to the end of the program, a failure or unmodelled code without passing a
 /// READ.
-fn terminal(flow: &Flow<'_>) -> Vec<bool> {
-    let mut is_terminal: Vec<bool> = flow.is_end.iter().zip(&flow.is_dead).map(|(end, dead)| *end || *dead).collect();
+fn terminal_nodes(flow: &ProgramFlow<'_>) -> Vec<bool> {
+    let mut is_terminal: Vec<bool> =
+        flow.is_end_of_input.iter().zip(&flow.always_fails).map(|(end, dead)| *end || *dead).collect();
     // Visit successors first.
     for &node in flow.order.iter().rev() {
         let kind = &flow.program.nodes[node].kind;
@@ -141,7 +147,7 @@ fn terminal(flow: &Flow<'_>) -> Vec<bool> {
 /// Computes the postdominators, which give the node where the paths after each node join. The head of a loop counts as
 /// an end of the graph if no input is read after any of the loop's exits.
 fn postdominators(
-    flow: &Flow<'_>,
+    flow: &ProgramFlow<'_>,
     is_terminal: &[bool],
     loops: &FxHashMap<CodeNodeId, FxHashSet<CodeNodeId>>,
     end: CodeNodeId,
@@ -172,56 +178,56 @@ fn postdominators(
 }
 
 /// Returns the nodes of each loop, keyed by its head.
-fn loops(flow: &Flow<'_>) -> FxHashMap<CodeNodeId, FxHashSet<CodeNodeId>> {
+fn nodes_by_loop(flow: &ProgramFlow<'_>) -> FxHashMap<CodeNodeId, FxHashSet<CodeNodeId>> {
     let nodes = &flow.program.nodes;
     let natural_loops =
         NaturalLoops::new(nodes.len(), flow.program.entry, &|node| Vec::from_iter(successors(&nodes[node].kind)));
     natural_loops.loops.into_iter().map(|nodes| (nodes[0], nodes.into_iter().collect())).collect()
 }
 
-pub(super) struct Structure<'s, 'p> {
+pub(super) struct PlanBuilder<'s, 'p> {
     pub(super) program: &'p InlinedProgram,
-    pub(super) flow: &'s Flow<'p>,
-    pub(super) needs: &'s Needs,
+    pub(super) flow: &'s ProgramFlow<'p>,
+    pub(super) conditions_by_read: &'s ConditionsByRead,
     pub(super) files: &'s DataFiles,
     pub(super) states: &'s [Option<ConstantState>],
     pub(super) is_terminal: &'s [bool],
     pub(super) postdominators: Dominators<CodeNodeId>,
     pub(super) loops: FxHashMap<CodeNodeId, Rc<FxHashSet<CodeNodeId>>>,
-    count: usize,
+    step_count: usize,
     /// The nodes for which plan steps are currently being built.
     in_progress: FxHashSet<CodeNodeId>,
-    pub(super) around: Vec<Enclosure>,
+    pub(super) enclosures: Vec<Enclosure>,
     /// The conditions of the enclosing branches.
-    pub(super) tested: Vec<DataExpression>,
+    pub(super) enclosing_conditions: Vec<DataExpression>,
 }
 
-impl Structure<'_, '_> {
-    pub(super) fn is_dead(&self, node: CodeNodeId) -> bool {
-        self.flow.is_dead[node]
+impl PlanBuilder<'_, '_> {
+    pub(super) fn always_fails(&self, node: CodeNodeId) -> bool {
+        self.flow.always_fails[node]
     }
 
     /// Returns the node at which the paths after a node join, if that is before the end of the enclosing loop.
-    pub(super) fn join(&self, node: CodeNodeId) -> Option<CodeNodeId> {
+    pub(super) fn join_node(&self, node: CodeNodeId) -> Option<CodeNodeId> {
         let join = self
             .postdominators
             .immediate_dominator(node)
             .filter(|&postdominator| postdominator < self.program.nodes.len());
-        match self.around.last() {
+        match self.enclosures.last() {
             // Code after a loop that is never left does not end the paths before it.
-            Some(enclosure) if enclosure.head.is_none() => Some(enclosure.confined(join)),
-            Some(enclosure) => join.map(|join| enclosure.confined(Some(join))),
+            Some(enclosure) if enclosure.head.is_none() => Some(enclosure.confined_join(join)),
+            Some(enclosure) => join.map(|join| enclosure.confined_join(Some(join))),
             None => join,
         }
     }
 
     /// Returns the `Exit` or `Cycle` step for a jump to `node`, if `node` is the exit target or the head of an
     /// enclosing loop or block.
-    pub(super) fn jump(&self, node: CodeNodeId) -> Option<Step> {
+    pub(super) fn jump_step(&self, node: CodeNodeId) -> Option<Step> {
         let true_condition = DataExpression::logical(true);
         let mut level = 0;
-        for enclosure in self.around.iter().rev() {
-            level += usize::from(enclosure.is_level);
+        for enclosure in self.enclosures.iter().rev() {
+            level += usize::from(enclosure.is_nesting_level);
             if enclosure.after == Some(node) {
                 return Some(Step::Exit(true_condition, level));
             }
@@ -233,34 +239,34 @@ impl Structure<'_, '_> {
     }
 
     /// Builds the plan steps for the nodes from `from` up to `end_node`.
-    pub(super) fn sequence(&mut self, from: CodeNodeId, end_node: Option<CodeNodeId>) -> Vec<Step> {
+    pub(super) fn build_sequence(&mut self, from: CodeNodeId, end_node: Option<CodeNodeId>) -> Vec<Step> {
         let mut steps = Vec::new();
         let mut node = from;
         loop {
-            self.count += 1;
+            self.step_count += 1;
             if Some(node) == end_node {
                 return steps;
             }
-            if limits::exceeds!(self.count, MAX_STEPS) || self.is_dead(node) {
-                steps.push(self.lost(node));
+            if limits::exceeds!(self.step_count, MAX_STEPS) || self.always_fails(node) {
+                steps.push(self.lost_step(node));
                 return steps;
             }
-            if let Some(jump) = self.jump(node) {
+            if let Some(jump) = self.jump_step(node) {
                 steps.push(jump);
                 return steps;
             }
             if self.is_terminal[node] {
-                let is_end = self.flow.is_end[node];
-                steps.push(if is_end { Step::Exit(DataExpression::logical(true), 0) } else { self.lost(node) });
+                let is_end = self.flow.is_end_of_input[node];
+                steps.push(if is_end { Step::Exit(DataExpression::logical(true), 0) } else { self.lost_step(node) });
                 return steps;
             }
             // A cycle with several entries is not a loop, and would be unrolled for ever.
             if !self.in_progress.insert(node) {
-                steps.push(self.lost(node));
+                steps.push(self.lost_step(node));
                 return steps;
             }
             let is_loop = self.loops.contains_key(&node);
-            let next = if is_loop { self.repetition(node, &mut steps) } else { self.step(node, &mut steps) };
+            let next = if is_loop { self.add_loop(node, &mut steps) } else { self.add_step(node, &mut steps) };
             self.in_progress.remove(&node);
             match next {
                 Some(next) => node = next,
@@ -270,10 +276,10 @@ impl Structure<'_, '_> {
     }
 
     /// Adds the plan step for a node and returns the next node.
-    pub(super) fn step(&mut self, node: CodeNodeId, steps: &mut Vec<Step>) -> Option<CodeNodeId> {
+    pub(super) fn add_step(&mut self, node: CodeNodeId, steps: &mut Vec<Step>) -> Option<CodeNodeId> {
         let program = self.program;
         match &program.nodes[node].kind {
-            NodeKind::Pass(next) | NodeKind::Again(next) => return Some(*next),
+            NodeKind::Pass(next) | NodeKind::LoopBack(next) => return Some(*next),
             NodeKind::Assign(target, value, next) => {
                 steps.push(Step::Set(target.clone(), value.clone()));
                 return Some(*next);
@@ -287,14 +293,14 @@ impl Structure<'_, '_> {
                 return Some(*next);
             }
             NodeKind::Branch(condition, then_node, else_node) => {
-                return self.branch(node, condition, *then_node, *else_node, steps);
+                return self.add_branch(node, condition, *then_node, *else_node, steps);
             }
             NodeKind::Do(do_loop) => {
                 // No iteration of the loop completes.
                 steps.push(Step::Forget(vec![do_loop.variable]));
-                return self.branch(node, &DataExpression::Unknown, do_loop.body, do_loop.after, steps);
+                return self.add_branch(node, &DataExpression::Unknown, do_loop.body, do_loop.after, steps);
             }
-            NodeKind::Read(read) => return self.read(node, read, steps),
+            NodeKind::Read(read) => return self.add_read(node, read, steps),
             NodeKind::Open(open) => {
                 steps.extend_from_slice(self.files.steps(node));
                 if let Some(unit) = open.new_unit {
@@ -307,12 +313,12 @@ impl Structure<'_, '_> {
                 return Some(*next);
             }
             NodeKind::Stop | NodeKind::Return => steps.push(Step::Exit(DataExpression::logical(true), 0)),
-            NodeKind::Fail(_) | NodeKind::Lost | NodeKind::Call(_) => steps.push(self.lost(node)),
+            NodeKind::Fail(_) | NodeKind::Unmodelled | NodeKind::Call(_) => steps.push(self.lost_step(node)),
         }
         None
     }
 
-    fn branch(
+    fn add_branch(
         &mut self,
         node: CodeNodeId,
         condition: &DataExpression,
@@ -320,52 +326,52 @@ impl Structure<'_, '_> {
         else_node: CodeNodeId,
         steps: &mut Vec<Step>,
     ) -> Option<CodeNodeId> {
-        if self.is_dead(then_node) {
+        if self.always_fails(then_node) {
             return Some(else_node);
         }
-        if self.is_dead(else_node) || then_node == else_node {
+        if self.always_fails(else_node) || then_node == else_node {
             return Some(then_node);
         }
-        let join = self.join(node);
-        let merge = match (self.common(node, [then_node, else_node], join), join) {
-            (Some(Common::Merge(merge)), _) => merge,
-            (Some(Common::Tangle(nodes)), Some(after)) => {
-                self.skip(&nodes, after, steps);
+        let join = self.join_node(node);
+        let merge = match (self.shared_nodes(node, [then_node, else_node], join), join) {
+            (Some(SharedNodes::Merge(merge)), _) => merge,
+            (Some(SharedNodes::WithoutReads(nodes)), Some(after)) => {
+                self.add_summary(&nodes, after, steps);
                 return join;
             }
             _ => {
-                self.ways(condition, then_node, else_node, join, steps);
+                self.add_branch_sides(condition, then_node, else_node, join, steps);
                 return join;
             }
         };
         let mut enclosure = Enclosure {
-            nodes: Rc::new(merge.before),
-            join: merge.at,
+            nodes: Rc::new(merge.preceding_nodes),
+            join: merge.node,
             head: None,
             after: None,
-            is_level: merge.is_passed,
+            is_nesting_level: merge.is_bypassed,
         };
-        let (true, Some(join)) = (merge.is_passed, join) else {
-            self.around.push(enclosure);
-            self.ways(condition, then_node, else_node, Some(merge.at), steps);
-            self.around.pop();
-            return Some(merge.at);
+        let (true, Some(join)) = (merge.is_bypassed, join) else {
+            self.enclosures.push(enclosure);
+            self.add_branch_sides(condition, then_node, else_node, Some(merge.node), steps);
+            self.enclosures.pop();
+            return Some(merge.node);
         };
         // Some paths skip the READs, so these form a block that the paths leave.
         enclosure.after = Some(join);
-        self.around.push(enclosure.clone());
+        self.enclosures.push(enclosure.clone());
         let mut block_steps = Vec::new();
-        self.ways(condition, then_node, else_node, Some(merge.at), &mut block_steps);
-        self.around.pop();
-        self.around.push(Enclosure { nodes: Rc::new(merge.downstream), join, ..enclosure });
-        block_steps.extend(self.sequence(merge.at, Some(join)));
-        self.around.pop();
+        self.add_branch_sides(condition, then_node, else_node, Some(merge.node), &mut block_steps);
+        self.enclosures.pop();
+        self.enclosures.push(Enclosure { nodes: Rc::new(merge.downstream), join, ..enclosure });
+        block_steps.extend(self.build_sequence(merge.node, Some(join)));
+        self.enclosures.pop();
         steps.push(Step::Block(block_steps));
         Some(join)
     }
 
     /// Adds the plan steps for the two sides of a branch, up to the node where they join.
-    pub(super) fn ways(
+    pub(super) fn add_branch_sides(
         &mut self,
         condition: &DataExpression,
         then_node: CodeNodeId,
@@ -373,12 +379,12 @@ impl Structure<'_, '_> {
         join: Option<CodeNodeId>,
         steps: &mut Vec<Step>,
     ) {
-        self.tested.push(condition.clone());
-        let first = self.sequence(then_node, join);
-        self.tested.pop();
-        let second = self.sequence(else_node, join);
+        self.enclosing_conditions.push(condition.clone());
+        let first = self.build_sequence(then_node, join);
+        self.enclosing_conditions.pop();
+        let second = self.build_sequence(else_node, join);
         let negated = condition.clone().not();
-        match (jumps_under(&first, condition), jumps_under(&second, &negated)) {
+        match (conditional_jumps(&first, condition), conditional_jumps(&second, &negated)) {
             // After an unconditional jump in the branch, the condition is known to be false.
             (Some(jumps), _) if first.last().is_some_and(Step::is_jump) => {
                 steps.extend(jumps);
@@ -389,7 +395,7 @@ impl Structure<'_, '_> {
                 steps.extend(first);
             }
             (Some(jumps), Some(else_jumps)) => steps.extend(jumps.into_iter().chain(else_jumps)),
-            (Some(jumps), None) if !jumps.is_empty() || !is_chain(&second) => {
+            (Some(jumps), None) if !jumps.is_empty() || !is_if_chain(&second) => {
                 steps.extend(jumps);
                 steps.push(Step::Either(vec![Branch { when: negated, of: second }]));
             }
@@ -398,26 +404,26 @@ impl Structure<'_, '_> {
                 steps.push(Step::Either(vec![Branch { when: condition.clone(), of: first }]));
             }
             (Some(_) | None, None) => {
-                let else_condition = self.only_condition(else_node);
+                let else_condition = self.required_condition(else_node);
                 steps.push(alternatives(condition, first, else_condition, second));
             }
         }
     }
 
     /// Returns the condition of the branch at `node` if its false side always fails, and otherwise `.true.`.
-    fn only_condition(&self, mut node: CodeNodeId) -> DataExpression {
+    fn required_condition(&self, mut node: CodeNodeId) -> DataExpression {
         while let NodeKind::Pass(next) = &self.program.nodes[node].kind {
             node = *next;
         }
         match &self.program.nodes[node].kind {
-            NodeKind::Branch(condition, _, else_node) if self.is_dead(*else_node) => condition.clone(),
+            NodeKind::Branch(condition, _, else_node) if self.always_fails(*else_node) => condition.clone(),
             _ => DataExpression::logical(true),
         }
     }
 }
 
 /// Returns whether the steps consist of one `Step::Either`, like an IF/ELSE IF chain.
-fn is_chain(steps: &[Step]) -> bool {
+fn is_if_chain(steps: &[Step]) -> bool {
     matches!(steps, [Step::Either(_)])
 }
 
@@ -439,7 +445,7 @@ fn alternatives(
 
 /// Makes a sequence of `Exit` and `Cycle` steps conditional on `condition`. Returns `None` if `steps` contains any
 /// other kind of step.
-fn jumps_under(steps: &[Step], condition: &DataExpression) -> Option<Vec<Step>> {
+fn conditional_jumps(steps: &[Step], condition: &DataExpression) -> Option<Vec<Step>> {
     let add_guard = |step: &Step| match step {
         Step::Exit(jump_condition, level) => Some(Step::Exit(condition.clone().and(jump_condition.clone()), *level)),
         Step::Cycle(jump_condition, level) => Some(Step::Cycle(condition.clone().and(jump_condition.clone()), *level)),

@@ -1,7 +1,7 @@
-//! Inlines the callees of a main program into one graph. The entry point is [`assemble`].
+//! Inlines the callees of a main program into one graph. The entry point is [`inline_program`].
 
 mod not_inlined;
 mod program;
 mod targets;
 
-pub(super) use program::{InlinedProgram, Sources, assemble};
+pub(super) use program::{InlinedProgram, Sources, inline_program};

@@ -7,18 +7,18 @@ use std::sync::Arc;
 
 use rustc_hash::FxHashSet;
 
-use super::program::{Assembly, NotInlined};
-use super::targets::{CallTarget, SideEffects, is_known_outside, reached, targets_in};
+use super::program::{Inliner, NonInlinedCall};
+use super::targets::{CallTarget, SideEffects, is_non_local, reachable_nodes, targets_in};
 use crate::code::{CallKind, Callee, CodeNodeId, FileCode, NodeKind, Owner, Positioning, ReadForm, changed_variables};
 use crate::expression::{DataExpression, DataVariableId};
 
-impl Assembly<'_> {
+impl Inliner<'_> {
     /// Returns the possible callees of a call.
     pub(super) fn targets(&self, callee: &Callee) -> Vec<CallTarget> {
-        let targets = targets_in(self.files_of(callee), callee);
+        let targets = targets_in(self.defining_files(callee), callee);
         let Some(name) = callee.name() else { return targets };
-        let is_external = |code: &Arc<FileCode>| code.separate.iter().all(|(_, separate)| separate != name);
-        if targets.is_empty() && callee.module.is_some() && self.files_of(callee).iter().all(is_external) {
+        let is_external = |code: &Arc<FileCode>| code.separate_procedures.iter().all(|(_, separate)| separate != name);
+        if targets.is_empty() && callee.module.is_some() && self.defining_files(callee).iter().all(is_external) {
             // The module may only have its interface.
             return self.targets(&Callee::external(name));
         }
@@ -26,11 +26,11 @@ impl Assembly<'_> {
     }
 
     /// Returns the files that may define the callee.
-    fn files_of(&self, callee: &Callee) -> Vec<Arc<FileCode>> {
+    fn defining_files(&self, callee: &Callee) -> Vec<Arc<FileCode>> {
         match (callee.file.as_str(), callee.name()) {
             ("", None) => Vec::new(),
-            ("", Some(name)) => self.sources.of_external(name),
-            (path, _) => self.sources.of_path(path).into_iter().collect(),
+            ("", Some(name)) => self.sources.code_for_external(name),
+            (path, _) => self.sources.code_for_path(path).into_iter().collect(),
         }
     }
 
@@ -38,15 +38,15 @@ impl Assembly<'_> {
     pub(super) fn is_separate(&self, callee: &Callee) -> bool {
         let (Some(module), Some(name)) = (&callee.module, callee.name()) else { return false };
         let is_match = |(host, separate): &(String, String)| host == module && separate == name;
-        self.files_of(callee).iter().any(|code| code.separate.iter().any(is_match))
+        self.defining_files(callee).iter().any(|code| code.separate_procedures.iter().any(is_match))
     }
 
     /// Models a call of an unknown procedure.
-    pub(super) fn forget(&mut self, call: NotInlined, changes_shared: bool) -> NodeKind {
-        if !changes_shared && call.changes.is_empty() {
+    pub(super) fn model_unknown_call(&mut self, call: NonInlinedCall, changes_shared: bool) -> NodeKind {
+        if !changes_shared && call.changed_variables.is_empty() {
             return NodeKind::Pass(call.next);
         }
-        let node = self.add(call.site, NodeKind::Forget(call.changes, call.next));
+        let node = self.add_node(call.site, NodeKind::Forget(call.changed_variables, call.next));
         if changes_shared {
             self.unknown_calls.push(node);
         }
@@ -54,11 +54,16 @@ impl Assembly<'_> {
     }
 
     /// Models a call that has several possible callees or cannot be inlined.
-    pub(super) fn not_inlined(&mut self, targets: &[CallTarget], kind: CallKind, mut call: NotInlined) -> NodeKind {
+    pub(super) fn model_non_inlined_call(
+        &mut self,
+        targets: &[CallTarget],
+        kind: CallKind,
+        mut call: NonInlinedCall,
+    ) -> NodeKind {
         if kind == CallKind::Passed {
             for target in targets {
-                if self.passed.iter().all(|passed_procedure| passed_procedure.key() != target.key()) {
-                    self.passed.push(target.clone());
+                if self.passed_procedures.iter().all(|passed_procedure| passed_procedure.key() != target.key()) {
+                    self.passed_procedures.push(target.clone());
                 }
             }
         }
@@ -67,60 +72,60 @@ impl Assembly<'_> {
             effects.add(&self.effects(target));
         }
         if effects.reads {
-            return NodeKind::Lost;
+            return NodeKind::Unmodelled;
         }
         if !effects.changes_arguments && targets.iter().all(|target| !target.is_entry) {
-            call.changes.clear();
+            call.changed_variables.clear();
         }
-        call.changes.extend(effects.changed.iter().copied());
-        if effects.is_indirect {
-            let node = self.add(call.site, NodeKind::Lost);
-            let rest = self.indirect(call);
+        call.changed_variables.extend(effects.changed_variables.iter().copied());
+        if effects.has_indirect_calls {
+            let node = self.add_node(call.site, NodeKind::Unmodelled);
+            let rest = self.record_indirect_call(call);
             self.program.nodes[node].kind = rest;
-            return self.perhaps_stop(effects.stops, node);
+            return self.model_possible_stop(effects.stops, node);
         }
         let site = call.site;
-        let rest = self.forget(call, effects.is_unknown);
-        let node = self.add(site, rest);
-        self.perhaps_stop(effects.stops, node)
+        let rest = self.model_unknown_call(call, effects.has_unknown_calls);
+        let node = self.add_node(site, rest);
+        self.model_possible_stop(effects.stops, node)
     }
 
     /// Models a call that continues at `next`, and that may instead end the program if `stops` is set.
-    fn perhaps_stop(&mut self, stops: bool, next: CodeNodeId) -> NodeKind {
+    fn model_possible_stop(&mut self, stops: bool, next: CodeNodeId) -> NodeKind {
         if !stops {
             return NodeKind::Pass(next);
         }
-        let stop = self.add(self.program.nodes[next].site, NodeKind::Stop);
+        let stop = self.add_node(self.program.nodes[next].site, NodeKind::Stop);
         NodeKind::Branch(DataExpression::Unknown, stop, next)
     }
 
     /// Records a call through a dummy procedure or a procedure pointer. The possible callees are known only after the
     /// whole program has been inlined.
-    pub(super) fn indirect(&mut self, call: NotInlined) -> NodeKind {
-        let node = self.add(call.site, NodeKind::Pass(call.next));
-        self.indirect.push((node, call));
+    pub(super) fn record_indirect_call(&mut self, call: NonInlinedCall) -> NodeKind {
+        let node = self.add_node(call.site, NodeKind::Pass(call.next));
+        self.indirect_calls.push((node, call));
         NodeKind::Pass(node)
     }
 
     /// Gives each indirect call the combined side effects of all procedures that are passed as arguments or assigned to
     /// pointers.
-    pub(super) fn call_passed(&mut self) {
+    pub(super) fn resolve_indirect_calls(&mut self) {
         let mut effects = SideEffects::default();
         let mut index = 0;
-        while let Some(target) = self.passed.get(index).cloned() {
+        while let Some(target) = self.passed_procedures.get(index).cloned() {
             effects.add(&self.effects(&target));
             index += 1;
         }
-        for (node, mut call) in std::mem::take(&mut self.indirect) {
+        for (node, mut call) in std::mem::take(&mut self.indirect_calls) {
             if effects.reads {
-                self.program.nodes[node].kind = NodeKind::Lost;
+                self.program.nodes[node].kind = NodeKind::Unmodelled;
                 continue;
             }
-            call.changes.extend(effects.changed.iter().copied());
-            let rest = self.forget(call, true);
+            call.changed_variables.extend(effects.changed_variables.iter().copied());
+            let rest = self.model_unknown_call(call, true);
             let site = self.program.nodes[node].site;
-            let rest = self.add(site, rest);
-            self.program.nodes[node].kind = self.perhaps_stop(effects.stops, rest);
+            let rest = self.add_node(site, rest);
+            self.program.nodes[node].kind = self.model_possible_stop(effects.stops, rest);
         }
     }
 
@@ -141,50 +146,52 @@ impl Assembly<'_> {
                 effects.add(cached_effects);
                 continue;
             }
-            let (direct_effects, callees) = &*self.own_effects(&target);
+            let (direct_effects, callees) = &*self.direct_effects(&target);
             effects.add(direct_effects);
             pending.extend(callees.iter().filter(|callee| visited.insert(callee.key())).cloned());
         }
-        effects.changes_arguments = self.own_effects(target).0.changes_arguments;
+        effects.changes_arguments = self.direct_effects(target).0.changes_arguments;
         let effects = Rc::new(effects);
         self.effects.insert(key, Rc::clone(&effects));
         effects
     }
 
     /// Returns the direct side effects of a procedure, and its callees.
-    fn own_effects(&mut self, target: &CallTarget) -> Rc<(SideEffects, Vec<CallTarget>)> {
-        if let Some(cached_effects) = self.own_effects.get(&target.key()) {
+    fn direct_effects(&mut self, target: &CallTarget) -> Rc<(SideEffects, Vec<CallTarget>)> {
+        if let Some(cached_effects) = self.direct_effects.get(&target.key()) {
             return Rc::clone(cached_effects);
         }
         let mut effects = SideEffects::default();
         let procedure = target.procedure();
-        for (block, layout) in &procedure.blocks {
-            self.layouts.entry(block.clone()).or_default().insert(layout.clone());
+        for (block, layout) in &procedure.common_blocks {
+            self.common_layouts.entry(block.clone()).or_default().insert(layout.clone());
         }
         let mut callees = Vec::new();
         let mut changed: FxHashSet<DataVariableId> = FxHashSet::default();
-        for node in reached(procedure, target.is_entry) {
+        for node in reachable_nodes(procedure, target.is_entry) {
             match &procedure.nodes[node].kind {
                 kind @ NodeKind::Read(read) if read.is_internal => {
-                    effects.is_unknown |= matches!(read.form, ReadForm::UsedNamelist(_));
+                    effects.has_unknown_calls |= matches!(read.form, ReadForm::UsedNamelist(_));
                     changed.extend(changed_variables(kind));
                 }
-                NodeKind::Read(_) | NodeKind::Open(_) | NodeKind::Lost => effects.reads = true,
+                NodeKind::Read(_) | NodeKind::Open(_) | NodeKind::Unmodelled => effects.reads = true,
                 NodeKind::Position(_, positioning, _) => effects.reads |= *positioning != Positioning::Unknown,
                 NodeKind::Stop => effects.stops = true,
                 NodeKind::Call(call) => {
-                    changed.extend(&call.changes);
+                    changed.extend(&call.changed_variables);
                     let targets = self.targets(&call.callee);
                     match call.kind {
-                        CallKind::Indirect => effects.is_indirect = true,
+                        CallKind::Indirect => effects.has_indirect_calls = true,
                         _ if self.is_separate(&call.callee) => effects.reads = true,
-                        CallKind::Call | CallKind::Reference => effects.is_unknown |= targets.is_empty(),
+                        CallKind::Call | CallKind::Reference => effects.has_unknown_calls |= targets.is_empty(),
                         CallKind::Passed => {
                             let is_new = |callee: &&CallTarget| {
-                                self.passed.iter().all(|passed_procedure| passed_procedure.key() != callee.key())
+                                self.passed_procedures
+                                    .iter()
+                                    .all(|passed_procedure| passed_procedure.key() != callee.key())
                             };
                             let new: Vec<CallTarget> = targets.iter().filter(is_new).cloned().collect();
-                            self.passed.extend(new);
+                            self.passed_procedures.extend(new);
                         }
                     }
                     callees.extend(targets);
@@ -195,17 +202,18 @@ impl Assembly<'_> {
         for (variable, code) in (0..).map(DataVariableId).zip(&procedure.variables) {
             let is_changed = changed.contains(&variable);
             effects.changes_arguments |= is_changed && matches!(code.owner, Owner::Dummy(_));
-            if is_changed && is_known_outside(procedure, code) {
-                effects.changed.insert(self.variable(procedure, code, &[]));
+            if is_changed && is_non_local(procedure, code) {
+                effects.changed_variables.insert(self.map_variable(procedure, code, &[]));
             }
         }
-        Rc::clone(self.own_effects.entry(target.key()).or_insert(Rc::new((effects, callees))))
+        Rc::clone(self.direct_effects.entry(target.key()).or_insert(Rc::new((effects, callees))))
     }
 
     /// Extends each `NodeKind::Forget` that lists a structure with the components of that structure, and sorts the
     /// lists.
     pub(super) fn forget_components(&mut self) {
-        let by_key: BTreeMap<&String, DataVariableId> = self.known.iter().map(|(key, &id)| (key, id)).collect();
+        let by_key: BTreeMap<&String, DataVariableId> =
+            self.variables_by_key.iter().map(|(key, &id)| (key, id)).collect();
         let is_structure = |id: &DataVariableId| self.program.variables[id.index()].data_type.is_none();
         let mut components: BTreeMap<DataVariableId, Vec<DataVariableId>> = BTreeMap::new();
         for (&key, id) in by_key.iter().filter(|(_, id)| is_structure(id)) {

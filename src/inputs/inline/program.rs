@@ -14,15 +14,15 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::targets::{CallTarget, SideEffects, TargetKey};
 use crate::code::{
     ActualArgument, BlockLayout, CallKind, CodeLine, CodeNode, CodeNodeId, CodeVariable, FileCode, GroupVariable,
-    Invocation, NodeKind, Owner, Presence, ProcedureCode, ReadForm, UNKNOWN_GROUP, UsedGroup, defined_variables,
-    in_order, is_alike, renamed, renamed_item, variable_of,
+    Invocation, NodeKind, Owner, Presence, ProcedureCode, ReadForm, UNKNOWN_GROUP, UsedGroup, base_variable,
+    defined_variables, has_same_layout, renamed, renamed_item, topological_order,
 };
 use crate::expression::{DataExpression, DataVariable, DataVariableId};
 
 /// The maximum number of nodes of a program. Further calls are not inlined.
 const MAX_NODES: usize = 20_000;
 /// Procedures without I/O are inlined only within this number of nodes after a READ or after the start of the program.
-const NEAR: usize = 3_000;
+const MAX_DISTANCE_FROM_READ: usize = 3_000;
 /// The maximum depth of inlined calls.
 const MAX_DEPTH: usize = 24;
 
@@ -39,46 +39,46 @@ pub(crate) struct InlinedProgram {
     /// The entry node.
     pub entry: CodeNodeId,
     /// The called procedures whose source is not among the analysed files.
-    pub not_given: Vec<String>,
+    pub missing_procedures: Vec<String>,
 }
 
 /// The lowered code of a project's files. Repeated requests return the same code.
 pub(crate) trait Sources {
     /// Returns the code of a file.
-    fn of_path(&self, path: &str) -> Option<Arc<FileCode>>;
+    fn code_for_path(&self, path: &str) -> Option<Arc<FileCode>>;
 
     /// Returns the code of each file that may define the external subroutine `name`.
-    fn of_external(&self, name: &str) -> Vec<Arc<FileCode>>;
+    fn code_for_external(&self, name: &str) -> Vec<Arc<FileCode>>;
 }
 
 /// Inlines the callees of a main program.
-pub(crate) fn assemble(main: &ProcedureCode, sources: &dyn Sources) -> InlinedProgram {
-    let mut assembly = Assembly {
+pub(crate) fn inline_program(main: &ProcedureCode, sources: &dyn Sources) -> InlinedProgram {
+    let mut assembly = Inliner {
         sources,
-        last_read: 0,
-        own_effects: FxHashMap::default(),
+        size_at_last_read: 0,
+        direct_effects: FxHashMap::default(),
         file_numbers: FxHashMap::default(),
         program: InlinedProgram::default(),
-        known: FxHashMap::default(),
-        shared: Vec::new(),
+        variables_by_key: FxHashMap::default(),
+        shared_variables: Vec::new(),
         in_progress: Vec::new(),
         effects: FxHashMap::default(),
-        passed: Vec::new(),
-        indirect: Vec::new(),
+        passed_procedures: Vec::new(),
+        indirect_calls: Vec::new(),
         unknown_calls: Vec::new(),
-        initial: BTreeMap::new(),
-        layouts: FxHashMap::default(),
-        in_blocks: Vec::new(),
+        initial_values: BTreeMap::new(),
+        common_layouts: FxHashMap::default(),
+        common_variables: Vec::new(),
     };
-    let stop = assembly.add(CodeLine { file: 0, line: 0 }, NodeKind::Stop);
-    let entry = assembly.procedure(main, &[], &[], stop, None);
-    assembly.call_passed();
-    assembly.program.entry = assembly.begin(entry);
-    assembly.unshare_blocks();
-    assembly.keep_units();
+    let stop = assembly.add_node(CodeLine { file: 0, line: 0 }, NodeKind::Stop);
+    let entry = assembly.inline_procedure(main, &[], &[], stop, None);
+    assembly.resolve_indirect_calls();
+    assembly.program.entry = assembly.add_initial_values(entry);
+    assembly.forget_irregular_blocks();
+    assembly.preserve_unit_numbers();
     for node in std::mem::take(&mut assembly.unknown_calls) {
         if let NodeKind::Forget(variables, _) = &mut assembly.program.nodes[node].kind {
-            variables.extend(&assembly.shared);
+            variables.extend(&assembly.shared_variables);
         }
     }
     assembly.forget_components();
@@ -87,17 +87,17 @@ pub(crate) fn assemble(main: &ProcedureCode, sources: &dyn Sources) -> InlinedPr
 
 /// The binding of a dummy argument in an inlined call.
 #[derive(Clone, Debug)]
-pub(super) enum DummyMeaning {
+pub(super) enum DummyBinding {
     /// The dummy argument is an alias of a variable of the caller. Holds the prefix of that variable's key.
     Alias(String),
     /// The dummy argument is a separate variable, not an alias.
-    Own,
+    Separate,
 }
 
 /// The call at which a failure inside the callee is reported. Holds the location of the call, and the string argument
 /// that serves as the message.
 #[derive(Clone, Debug)]
-struct Outer {
+struct ReportingCall {
     site: CodeLine,
     message: String,
 }
@@ -105,26 +105,26 @@ struct Outer {
 /// A procedure that is being inlined.
 #[derive(Clone, Copy)]
 struct Activation<'a> {
-    of: &'a ProcedureCode,
+    procedure: &'a ProcedureCode,
     /// The variable of the inlined program for each variable of the procedure.
-    mapped: &'a [DataVariableId],
-    bindings: &'a [DummyMeaning],
+    variable_map: &'a [DataVariableId],
+    bindings: &'a [DummyBinding],
     /// Which of the procedure's dummy arguments are present, where that is known.
     presence: &'a [Option<bool>],
     /// The index of the procedure's first node in the inlined graph.
-    first: CodeNodeId,
+    first_node: CodeNodeId,
     /// The node after the call.
-    after: CodeNodeId,
-    outer: Option<&'a Outer>,
+    return_node: CodeNodeId,
+    reporting_call: Option<&'a ReportingCall>,
 }
 
 impl Activation<'_> {
     /// Replaces each `present(x)` in a condition by its value in this call, or by an unknown value.
-    fn decided(&self, condition: &DataExpression) -> DataExpression {
+    fn resolve_presence(&self, condition: &DataExpression) -> DataExpression {
         condition.replaced(&|part| match part {
             DataExpression::Call(name, arguments) if name == "present" => Some(match arguments.as_slice() {
                 [DataExpression::Variable(variable)] => {
-                    match self.of.variables.get(variable.index()).map(|declaration| &declaration.owner) {
+                    match self.procedure.variables.get(variable.index()).map(|declaration| &declaration.owner) {
                         Some(Owner::Dummy(position)) => match self.presence.get(*position) {
                             Some(Some(is_present)) => DataExpression::logical(*is_present),
                             _ => DataExpression::Unknown,
@@ -142,9 +142,9 @@ impl Activation<'_> {
     /// `None` if the presence is unknown.
     fn presence_of(&self, call: &Invocation, position: usize) -> Option<bool> {
         match call.presence.0.get(position).unwrap_or(&call.presence.1) {
-            Presence::Given => Some(true),
+            Presence::Present => Some(true),
             Presence::Absent => Some(false),
-            Presence::As(position) => self.presence.get(*position).copied().flatten(),
+            Presence::SameAsDummy(position) => self.presence.get(*position).copied().flatten(),
             Presence::Unknown => None,
         }
     }
@@ -152,75 +152,75 @@ impl Activation<'_> {
 
 /// A statement with a call that is not inlined.
 #[derive(Clone, Debug)]
-pub(super) struct NotInlined {
+pub(super) struct NonInlinedCall {
     pub(super) site: CodeLine,
     /// The variables that the call may change through its arguments.
-    pub(super) changes: Vec<DataVariableId>,
+    pub(super) changed_variables: Vec<DataVariableId>,
     pub(super) next: CodeNodeId,
 }
 
-pub(super) struct Assembly<'f> {
+pub(super) struct Inliner<'f> {
     pub(super) sources: &'f dyn Sources,
     file_numbers: FxHashMap<String, u32>,
     /// The size of the graph, in nodes, when the last READ was inlined.
-    last_read: usize,
+    size_at_last_read: usize,
     pub(super) program: InlinedProgram,
-    pub(super) known: FxHashMap<String, DataVariableId>,
-    shared: Vec<DataVariableId>,
+    pub(super) variables_by_key: FxHashMap<String, DataVariableId>,
+    shared_variables: Vec<DataVariableId>,
     in_progress: Vec<TargetKey>,
     /// The side effects of procedures, including those of their callees.
     pub(super) effects: FxHashMap<TargetKey, Rc<SideEffects>>,
     /// The direct side effects of procedures, and their callees.
-    pub(super) own_effects: FxHashMap<TargetKey, Rc<(SideEffects, Vec<CallTarget>)>>,
+    pub(super) direct_effects: FxHashMap<TargetKey, Rc<(SideEffects, Vec<CallTarget>)>>,
     /// The procedures that are passed as arguments or assigned to pointers, and so may be called indirectly.
-    pub(super) passed: Vec<CallTarget>,
-    /// The indirect calls, which may call any procedure in `passed`.
-    pub(super) indirect: Vec<(CodeNodeId, NotInlined)>,
+    pub(super) passed_procedures: Vec<CallTarget>,
+    /// The indirect calls, which may call any procedure in `passed_procedures`.
+    pub(super) indirect_calls: Vec<(CodeNodeId, NonInlinedCall)>,
     pub(super) unknown_calls: Vec<CodeNodeId>,
     /// The values that variables have when the program begins.
-    initial: BTreeMap<DataVariableId, DataExpression>,
+    initial_values: BTreeMap<DataVariableId, DataExpression>,
     /// The different layouts with which each COMMON block is declared, keyed by the block's name.
-    pub(super) layouts: FxHashMap<String, FxHashSet<BlockLayout>>,
-    in_blocks: Vec<(String, DataVariableId)>,
+    pub(super) common_layouts: FxHashMap<String, FxHashSet<BlockLayout>>,
+    common_variables: Vec<(String, DataVariableId)>,
 }
 
-impl Assembly<'_> {
+impl Inliner<'_> {
     /// Adds assignments of the variables' initial values before the program's first statement.
-    fn begin(&mut self, entry: CodeNodeId) -> CodeNodeId {
+    fn add_initial_values(&mut self, entry: CodeNodeId) -> CodeNodeId {
         let site = self.program.nodes[entry].site;
         let mut entry = entry;
-        for (variable, value) in std::mem::take(&mut self.initial) {
-            entry = self.add(site, NodeKind::Assign(DataExpression::Variable(variable), value, entry));
+        for (variable, value) in std::mem::take(&mut self.initial_values) {
+            entry = self.add_node(site, NodeKind::Assign(DataExpression::Variable(variable), value, entry));
         }
         entry
     }
 
     /// Preserves unit numbers across calls of unknown procedures, which are assumed not to touch the program's files.
-    fn keep_units(&mut self) {
+    fn preserve_unit_numbers(&mut self) {
         let units = self.program.nodes.iter().filter_map(|node| match &node.kind {
-            NodeKind::Read(read) => variable_of(read.unit.as_ref()?),
-            NodeKind::Open(open) => variable_of(open.unit.as_ref()?),
+            NodeKind::Read(read) => base_variable(read.unit.as_ref()?),
+            NodeKind::Open(open) => base_variable(open.unit.as_ref()?),
             _ => None,
         });
         let units: FxHashSet<DataVariableId> = units.collect();
-        self.shared.retain(|variable| !units.contains(variable));
+        self.shared_variables.retain(|variable| !units.contains(variable));
     }
 
     /// Makes the variables of a COMMON block unknown if program units declare the block with different layouts.
-    fn unshare_blocks(&mut self) {
-        for (block, variable) in &self.in_blocks {
-            if self.layouts.get(block).is_some_and(|layouts| layouts.len() > 1) {
+    fn forget_irregular_blocks(&mut self) {
+        for (block, variable) in &self.common_variables {
+            if self.common_layouts.get(block).is_some_and(|layouts| layouts.len() > 1) {
                 self.program.variables[variable.index()].is_opaque = true;
             }
         }
     }
 
-    pub(super) fn add(&mut self, site: CodeLine, kind: NodeKind) -> CodeNodeId {
+    pub(super) fn add_node(&mut self, site: CodeLine, kind: NodeKind) -> CodeNodeId {
         self.program.nodes.push(CodeNode { site, kind });
         self.program.nodes.len() - 1
     }
 
-    fn file(&mut self, path: &str) -> u32 {
+    fn file_number(&mut self, path: &str) -> u32 {
         self.file_numbers.get(path).copied().unwrap_or_else(|| {
             let number = u32::try_from(self.program.files.len()).unwrap_or(u32::MAX);
             self.program.files.push(path.to_owned());
@@ -231,40 +231,40 @@ impl Assembly<'_> {
 
     /// Maps a line of a procedure's file, or of an included file, to the corresponding `CodeLine` of the inlined
     /// program.
-    fn site(&mut self, procedure: &ProcedureCode, site: CodeLine) -> CodeLine {
+    fn map_site(&mut self, procedure: &ProcedureCode, site: CodeLine) -> CodeLine {
         let path = usize::try_from(site.file).ok().filter(|&file| file > 0).and_then(|file| procedure.paths.get(file));
-        CodeLine { file: self.file(path.unwrap_or(&procedure.path)), ..site }
+        CodeLine { file: self.file_number(path.unwrap_or(&procedure.path)), ..site }
     }
 
     /// Returns the prefix of the key that identifies a variable throughout the inlined program.
-    fn key(procedure: &ProcedureCode, owner: &Owner, bindings: &[DummyMeaning]) -> String {
+    fn key_prefix(procedure: &ProcedureCode, owner: &Owner, bindings: &[DummyBinding]) -> String {
         let path = &procedure.path;
         match owner {
             Owner::Unit(scope) => format!("{path}#{}#", scope.raw()),
             Owner::Module(module) => format!("{module}::"),
             Owner::Common(block) => format!("/{block}/"),
             Owner::Dummy(position) => match bindings.get(*position) {
-                Some(DummyMeaning::Alias(key)) => key.clone(),
-                Some(DummyMeaning::Own) | None => format!("{path}#{}#{position}", procedure.scope.raw()),
+                Some(DummyBinding::Alias(key)) => key.clone(),
+                Some(DummyBinding::Separate) | None => format!("{path}#{}#{position}", procedure.scope.raw()),
             },
         }
     }
 
     /// Maps a variable of a procedure to the corresponding variable of the inlined program.
-    pub(super) fn variable(
+    pub(super) fn map_variable(
         &mut self,
         procedure: &ProcedureCode,
         code_variable: &CodeVariable,
-        bindings: &[DummyMeaning],
+        bindings: &[DummyBinding],
     ) -> DataVariableId {
-        let key = format!("{}{}", Self::key(procedure, &code_variable.owner, bindings), code_variable.path);
-        if let Some(&existing_id) = self.known.get(&key) {
-            if let Some(value) = &code_variable.initial {
-                self.initial.entry(existing_id).or_insert_with(|| value.clone());
+        let key = format!("{}{}", Self::key_prefix(procedure, &code_variable.owner, bindings), code_variable.path);
+        if let Some(&existing_id) = self.variables_by_key.get(&key) {
+            if let Some(value) = &code_variable.initial_value {
+                self.initial_values.entry(existing_id).or_insert_with(|| value.clone());
             }
             let existing_variable = &mut self.program.variables[existing_id.index()];
             // An array that is seen with other bounds has differently numbered elements.
-            if code_variable.variable.is_opaque || !is_alike(existing_variable, &code_variable.variable) {
+            if code_variable.variable.is_opaque || !has_same_layout(existing_variable, &code_variable.variable) {
                 existing_variable.is_opaque = true;
             }
             return existing_id;
@@ -272,63 +272,81 @@ impl Assembly<'_> {
         let id = DataVariableId(u32::try_from(self.program.variables.len()).unwrap_or(u32::MAX));
         self.program.variables.push(code_variable.variable.clone());
         if code_variable.is_shared && !matches!(code_variable.owner, Owner::Dummy(_)) {
-            self.shared.push(id);
+            self.shared_variables.push(id);
         }
-        self.known.insert(key, id);
-        self.initial.extend(
-            code_variable.initial.clone().or_else(|| self.initial_in_module(code_variable)).map(|value| (id, value)),
+        self.variables_by_key.insert(key, id);
+        self.initial_values.extend(
+            code_variable
+                .initial_value
+                .clone()
+                .or_else(|| self.module_initial_value(code_variable))
+                .map(|value| (id, value)),
         );
         if let Owner::Common(block) = &code_variable.owner {
-            self.in_blocks.push((block.clone(), id));
+            self.common_variables.push((block.clone(), id));
         }
         id
     }
 
     /// Returns the initial value of a module variable, as declared in its module.
-    fn initial_in_module(&self, variable: &CodeVariable) -> Option<DataExpression> {
+    fn module_initial_value(&self, variable: &CodeVariable) -> Option<DataExpression> {
         let Owner::Module(module) = &variable.owner else { return None };
-        self.sources.of_path(variable.module_file.as_ref()?)?.modules.get(module)?.initial.get(&variable.path).cloned()
+        self.sources
+            .code_for_path(variable.module_file.as_ref()?)?
+            .modules
+            .get(module)?
+            .initial_values
+            .get(&variable.path)
+            .cloned()
     }
 
     /// Resolves the variables of a namelist group that `procedure` imports from a module and reads.
-    fn used_group(&mut self, procedure: &ProcedureCode, group: &UsedGroup) -> Option<ReadForm> {
-        let code = self.sources.of_path(&group.file)?;
+    fn resolve_used_group(&mut self, procedure: &ProcedureCode, group: &UsedGroup) -> Option<ReadForm> {
+        let code = self.sources.code_for_path(&group.file)?;
         let module = code.modules.get(&group.module)?;
         let mut variables = module.groups.get(&group.name)?.clone();
         for member in &mut variables {
-            member.variable = self.variable(procedure, &module.variables[member.variable.index()], &[]);
+            member.variable = self.map_variable(procedure, &module.variables[member.variable.index()], &[]);
         }
         Some(ReadForm::Namelist(group.name.clone(), variables))
     }
 
     /// Adds the graph of a procedure and returns its entry node. `presence` says which dummy arguments are present, if
     /// known.
-    fn procedure(
+    fn inline_procedure(
         &mut self,
         procedure: &ProcedureCode,
-        bindings: &[DummyMeaning],
+        bindings: &[DummyBinding],
         presence: &[Option<bool>],
         after: CodeNodeId,
-        outer: Option<&Outer>,
+        outer: Option<&ReportingCall>,
     ) -> CodeNodeId {
-        self.file(&procedure.path);
-        for (block, layout) in &procedure.blocks {
-            self.layouts.entry(block.clone()).or_default().insert(layout.clone());
+        self.file_number(&procedure.path);
+        for (block, layout) in &procedure.common_blocks {
+            self.common_layouts.entry(block.clone()).or_default().insert(layout.clone());
         }
         let mapped: Vec<DataVariableId> =
-            procedure.variables.iter().map(|variable| self.variable(procedure, variable, bindings)).collect();
+            procedure.variables.iter().map(|variable| self.map_variable(procedure, variable, bindings)).collect();
         let first = self.program.nodes.len();
         for node in &procedure.nodes {
-            let site = self.site(procedure, node.site);
-            self.add(site, NodeKind::Lost);
+            let site = self.map_site(procedure, node.site);
+            self.add_node(site, NodeKind::Unmodelled);
         }
         // The graph was built backwards.
-        let mut reachable = in_order(&procedure.nodes, procedure.entry);
+        let mut reachable = topological_order(&procedure.nodes, procedure.entry);
         reachable.sort_unstable_by(|left, right| right.cmp(left));
         for index in reachable {
             let node = &procedure.nodes[index];
-            let frame = Activation { of: procedure, mapped: &mapped, bindings, presence, first, after, outer };
-            let kind = self.node(frame, node);
+            let frame = Activation {
+                procedure,
+                variable_map: &mapped,
+                bindings,
+                presence,
+                first_node: first,
+                return_node: after,
+                reporting_call: outer,
+            };
+            let kind = self.inline_node(frame, node);
             self.program.nodes[first + index].kind = kind;
             if let (NodeKind::Fail(_), Some(outer)) = (&node.kind, outer) {
                 self.program.nodes[first + index].site = outer.site;
@@ -337,14 +355,15 @@ impl Assembly<'_> {
         first + procedure.entry
     }
 
-    fn node(&mut self, frame: Activation<'_>, node: &CodeNode) -> NodeKind {
-        let Activation { mapped, first, after, outer, .. } = frame;
+    fn inline_node(&mut self, frame: Activation<'_>, node: &CodeNode) -> NodeKind {
+        let Activation { variable_map: mapped, first_node: first, return_node: after, reporting_call: outer, .. } =
+            frame;
         let relocate = |node: &CodeNodeId| first + node;
         let variable = |original: &DataVariableId| mapped.get(original.index()).copied().unwrap_or(*original);
         let expression = |original: &DataExpression| renamed(original, mapped);
         match &node.kind {
             NodeKind::Pass(next) => NodeKind::Pass(relocate(next)),
-            NodeKind::Again(head) => NodeKind::Again(relocate(head)),
+            NodeKind::LoopBack(head) => NodeKind::LoopBack(relocate(head)),
             NodeKind::Assign(target, value, next) => {
                 NodeKind::Assign(expression(target), expression(value), relocate(next))
             }
@@ -355,7 +374,7 @@ impl Assembly<'_> {
             NodeKind::Forget(variables, next) => {
                 NodeKind::Forget(variables.iter().map(variable).collect(), relocate(next))
             }
-            NodeKind::Branch(condition, then_node, else_node) => match expression(&frame.decided(condition)) {
+            NodeKind::Branch(condition, then_node, else_node) => match expression(&frame.resolve_presence(condition)) {
                 condition if condition.is_logical(true) => NodeKind::Pass(relocate(then_node)),
                 condition if condition.is_logical(false) => NodeKind::Pass(relocate(else_node)),
                 condition => NodeKind::Branch(condition, relocate(then_node), relocate(else_node)),
@@ -377,24 +396,25 @@ impl Assembly<'_> {
                         .for_each(|member: &mut GroupVariable| member.variable = variable(&member.variable));
                 }
                 read.next = relocate(&read.next);
-                (read.end, read.error) = (read.end.as_ref().map(relocate), read.error.as_ref().map(relocate));
+                (read.on_end_of_file, read.on_error) =
+                    (read.on_end_of_file.as_ref().map(relocate), read.on_error.as_ref().map(relocate));
                 if let ReadForm::UsedNamelist(group) = &read.form {
-                    read.form = self.used_group(frame.of, group).unwrap_or_else(|| {
-                        let site = self.site(frame.of, node.site);
-                        read.next = self.add(site, NodeKind::Forget(Vec::new(), read.next));
+                    read.form = self.resolve_used_group(frame.procedure, group).unwrap_or_else(|| {
+                        let site = self.map_site(frame.procedure, node.site);
+                        read.next = self.add_node(site, NodeKind::Forget(Vec::new(), read.next));
                         self.unknown_calls.push(read.next);
                         UNKNOWN_GROUP
                     });
                 }
                 if read.is_internal {
-                    let site = self.site(frame.of, node.site);
+                    let site = self.map_site(frame.procedure, node.site);
                     let branch =
-                        |after, handler| self.add(site, NodeKind::Branch(DataExpression::Unknown, handler, after));
-                    let after = [read.end, read.error].into_iter().flatten().fold(read.next, branch);
+                        |after, handler| self.add_node(site, NodeKind::Branch(DataExpression::Unknown, handler, after));
+                    let after = [read.on_end_of_file, read.on_error].into_iter().flatten().fold(read.next, branch);
                     return NodeKind::Forget(defined_variables(&read), after);
                 }
-                if !matches!(read.form, ReadForm::Other(_)) {
-                    self.last_read = self.program.nodes.len();
+                if !matches!(read.form, ReadForm::Unmodelled(_)) {
+                    self.size_at_last_read = self.program.nodes.len();
                 }
                 NodeKind::Read(read)
             }
@@ -409,97 +429,103 @@ impl Assembly<'_> {
             NodeKind::Position(unit, positioning, next) => {
                 NodeKind::Position(expression(unit), *positioning, relocate(next))
             }
-            NodeKind::Call(call) => self.call(frame, call, node.site),
+            NodeKind::Call(call) => self.inline_call(frame, call, node.site),
             NodeKind::Fail(message) => match outer {
                 // The message of the call takes precedence over a numeric STOP code.
-                Some(outer) if !outer.message.is_empty() && is_code(message) => NodeKind::Fail(outer.message.clone()),
+                Some(outer) if !outer.message.is_empty() && is_stop_code(message) => {
+                    NodeKind::Fail(outer.message.clone())
+                }
                 _ => NodeKind::Fail(message.clone()),
             },
             NodeKind::Stop => NodeKind::Stop,
             NodeKind::Return => NodeKind::Pass(after),
-            NodeKind::Lost => NodeKind::Lost,
+            NodeKind::Unmodelled => NodeKind::Unmodelled,
         }
     }
 
-    fn call(&mut self, frame: Activation<'_>, call: &Invocation, site: CodeLine) -> NodeKind {
-        let Activation { of: caller, mapped, first, outer, .. } = frame;
+    fn inline_call(&mut self, frame: Activation<'_>, call: &Invocation, site: CodeLine) -> NodeKind {
+        let Activation { procedure: caller, variable_map: mapped, first_node: first, reporting_call: outer, .. } =
+            frame;
         let next = first + call.next;
-        let site = self.site(caller, site);
+        let site = self.map_site(caller, site);
         let renamed: Vec<DataVariableId> =
-            call.changes.iter().filter_map(|variable| mapped.get(variable.index())).copied().collect();
+            call.changed_variables.iter().filter_map(|variable| mapped.get(variable.index())).copied().collect();
         let targets = self.targets(&call.callee);
-        let result = call.result.map(|result| self.add(site, NodeKind::Forget(vec![mapped[result.index()]], next)));
-        let not_inlined = NotInlined { site, changes: renamed, next: result.unwrap_or(next) };
+        let result =
+            call.result.map(|result| self.add_node(site, NodeKind::Forget(vec![mapped[result.index()]], next)));
+        let not_inlined = NonInlinedCall { site, changed_variables: renamed, next: result.unwrap_or(next) };
         if self.is_separate(&call.callee) {
-            return NodeKind::Lost;
+            return NodeKind::Unmodelled;
         }
         let target = match (call.kind, targets.as_slice()) {
-            (CallKind::Indirect, _) => return self.indirect(not_inlined),
+            (CallKind::Indirect, _) => return self.record_indirect_call(not_inlined),
             (CallKind::Passed, []) => return NodeKind::Pass(next),
             (CallKind::Call | CallKind::Reference, []) => {
                 // It may change every variable that it can access, and is assumed to read nothing.
-                if !call.written.is_empty() && !self.program.not_given.contains(&call.written) {
-                    self.program.not_given.push(call.written.clone());
+                if !call.written_name.is_empty() && !self.program.missing_procedures.contains(&call.written_name) {
+                    self.program.missing_procedures.push(call.written_name.clone());
                 }
-                return self.forget(not_inlined, true);
+                return self.model_unknown_call(not_inlined, true);
             }
             (CallKind::Call, [target]) if !target.is_entry => target.clone(),
             (CallKind::Call | CallKind::Reference | CallKind::Passed, _) => {
-                return self.not_inlined(&targets, call.kind, not_inlined);
+                return self.model_non_inlined_call(&targets, call.kind, not_inlined);
             }
         };
         let callee = target.procedure();
         let reads = self.effects(&target).reads;
-        let is_far = self.program.nodes.len() > self.last_read + NEAR;
+        let is_far = self.program.nodes.len() > self.size_at_last_read + MAX_DISTANCE_FROM_READ;
         let is_too_much = limits::reached!(MAX_DEPTH, self.in_progress.len() >= MAX_DEPTH)
             || self.in_progress.contains(&target.key())
             || limits::exceeds!(self.program.nodes.len() + callee.nodes.len(), MAX_NODES)
             || is_far && !reads;
         if is_too_much {
-            return self.not_inlined(&targets, call.kind, not_inlined);
+            return self.model_non_inlined_call(&targets, call.kind, not_inlined);
         }
-        let mut call_context = outer.cloned().unwrap_or(Outer { site, message: String::new() });
+        let mut call_context = outer.cloned().unwrap_or(ReportingCall { site, message: String::new() });
         if !call.message.is_empty() {
             call_context.message.clone_from(&call.message);
         }
         let outer = if reads { outer } else { Some(&call_context) };
-        let (inner, values, copy_outs) = self.bind(frame, callee, call);
+        let (inner, values, copy_outs) = self.bind_arguments(frame, callee, call);
         let mut after = next;
         if let Some(variable) = call.result {
-            let result = callee.result.map(|result| self.variable(callee, &callee.variables[result.index()], &inner));
+            let result =
+                callee.result.map(|result| self.map_variable(callee, &callee.variables[result.index()], &inner));
             let value = result.map_or(DataExpression::Unknown, DataExpression::Variable);
-            after = self.add(site, NodeKind::Assign(DataExpression::Variable(mapped[variable.index()]), value, after));
+            after =
+                self.add_node(site, NodeKind::Assign(DataExpression::Variable(mapped[variable.index()]), value, after));
         }
         // For a partly passed variable, only an element passed to a scalar dummy argument is copied back.
         let is_result = |variable: DataVariableId| {
-            let is_of = |argument: &&ActualArgument| matches!(argument, ActualArgument::Value(reference) if variable_of(reference).is_some_and(|base_variable| mapped[base_variable.index()] == variable));
-            copy_outs.iter().filter(|(reference, _)| variable_of(reference) == Some(variable)).count()
+            let is_of = |argument: &&ActualArgument| matches!(argument, ActualArgument::Value(reference) if base_variable(reference).is_some_and(|base_variable| mapped[base_variable.index()] == variable));
+            copy_outs.iter().filter(|(reference, _)| base_variable(reference) == Some(variable)).count()
                 >= call.arguments.iter().filter(is_of).count().max(1)
         };
-        let parts = call.parts.iter().filter_map(|variable| mapped.get(variable.index())).copied();
+        let parts = call.partly_passed_variables.iter().filter_map(|variable| mapped.get(variable.index())).copied();
         let parts: Vec<DataVariableId> = parts.filter(|&variable| !is_result(variable)).collect();
         if !parts.is_empty() {
-            after = self.add(site, NodeKind::Forget(parts, after));
+            after = self.add_node(site, NodeKind::Forget(parts, after));
         }
         for (reference, value) in copy_outs {
-            after = self.add(site, NodeKind::Assign(reference, value, after));
+            after = self.add_node(site, NodeKind::Assign(reference, value, after));
         }
-        let presence: Vec<Option<bool>> = (0..callee.dummies).map(|index| frame.presence_of(call, index)).collect();
+        let presence: Vec<Option<bool>> = (0..callee.dummy_count).map(|index| frame.presence_of(call, index)).collect();
         self.in_progress.push(target.key());
-        let mut entry = self.procedure(callee, &inner, &presence, after, outer);
+        let mut entry = self.inline_procedure(callee, &inner, &presence, after, outer);
         self.in_progress.pop();
         // Local variables start undefined, unless they have an initial value and are therefore saved.
         let locals: Vec<DataVariableId> = callee
             .variables
             .iter()
-            .filter(|variable| !variable.is_shared && variable.initial.is_none())
-            .map(|variable| self.variable(callee, variable, &inner))
+            .filter(|variable| !variable.is_shared && variable.initial_value.is_none())
+            .map(|variable| self.map_variable(callee, variable, &inner))
             .collect();
         for (variable, value) in values {
-            entry = self.add(site, NodeKind::Assign(DataExpression::Variable(variable), value, entry));
+            entry = self.add_node(site, NodeKind::Assign(DataExpression::Variable(variable), value, entry));
         }
         if !locals.is_empty() {
-            entry = self.add(site, NodeKind::Forget(locals, entry));
+            entry = self.add_node(site, NodeKind::Forget(locals, entry));
         }
         NodeKind::Pass(entry)
     }
@@ -507,20 +533,20 @@ impl Assembly<'_> {
     /// Binds the arguments of a call. Returns the binding of each dummy argument, the copy-in assignments and the
     /// copy-out assignments.
     #[allow(clippy::type_complexity, reason = "three lists")]
-    fn bind(
+    fn bind_arguments(
         &mut self,
         frame: Activation<'_>,
         callee: &ProcedureCode,
         call: &Invocation,
-    ) -> (Vec<DummyMeaning>, Vec<(DataVariableId, DataExpression)>, Vec<(DataExpression, DataExpression)>) {
-        let Activation { of: caller, mapped, bindings, .. } = frame;
+    ) -> (Vec<DummyBinding>, Vec<(DataVariableId, DataExpression)>, Vec<(DataExpression, DataExpression)>) {
+        let Activation { procedure: caller, variable_map: mapped, bindings, .. } = frame;
         let mut inner = Vec::new();
-        for position in 0..callee.dummies {
+        for position in 0..callee.dummy_count {
             inner.push(match call.arguments.get(position) {
                 Some(ActualArgument::Variable(owner, path)) => {
-                    DummyMeaning::Alias(format!("{}{path}", Self::key(caller, owner, bindings)))
+                    DummyBinding::Alias(format!("{}{path}", Self::key_prefix(caller, owner, bindings)))
                 }
-                _ => DummyMeaning::Own,
+                _ => DummyBinding::Separate,
             });
         }
         let (mut values, mut copy_outs) = (Vec::new(), Vec::new());
@@ -532,7 +558,7 @@ impl Assembly<'_> {
             if !dummy.variable.bounds.is_empty() {
                 continue;
             }
-            let dummy = self.variable(callee, dummy, &inner);
+            let dummy = self.map_variable(callee, dummy, &inner);
             let value = renamed(value, mapped);
             if matches!(value, DataExpression::Element(..)) {
                 copy_outs.push((value.clone(), DataExpression::Variable(dummy)));
@@ -544,13 +570,13 @@ impl Assembly<'_> {
 }
 
 /// Returns whether the message of a STOP is only a number.
-fn is_code(message: &str) -> bool {
+fn is_stop_code(message: &str) -> bool {
     message.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 impl InlinedProgram {
     /// Returns the reachable nodes, in topological order apart from loops.
-    pub(crate) fn order(&self) -> Vec<CodeNodeId> {
-        in_order(&self.nodes, self.entry)
+    pub(crate) fn topological_order(&self) -> Vec<CodeNodeId> {
+        topological_order(&self.nodes, self.entry)
     }
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use rustc_hash::FxHashSet;
 
-use crate::code::{Callee, CodeNodeId, CodeVariable, FileCode, Owner, ProcedureCode, in_order};
+use crate::code::{Callee, CodeNodeId, CodeVariable, FileCode, Owner, ProcedureCode, topological_order};
 use crate::expression::DataVariableId;
 
 /// A possible callee.
@@ -38,27 +38,27 @@ pub(super) struct SideEffects {
     /// Whether the procedures end the program without a failure.
     pub(super) stops: bool,
     /// Whether the procedures call procedures that are not known.
-    pub(super) is_unknown: bool,
+    pub(super) has_unknown_calls: bool,
     /// Whether the procedures make indirect calls, through dummy procedures or procedure pointers.
-    pub(super) is_indirect: bool,
+    pub(super) has_indirect_calls: bool,
     /// Whether the procedure itself changes its arguments.
     pub(super) changes_arguments: bool,
-    pub(super) changed: FxHashSet<DataVariableId>,
+    pub(super) changed_variables: FxHashSet<DataVariableId>,
 }
 
 impl SideEffects {
     pub(super) fn add(&mut self, other: &SideEffects) {
         self.reads |= other.reads;
         self.stops |= other.stops;
-        self.is_unknown |= other.is_unknown;
-        self.is_indirect |= other.is_indirect;
+        self.has_unknown_calls |= other.has_unknown_calls;
+        self.has_indirect_calls |= other.has_indirect_calls;
         self.changes_arguments |= other.changes_arguments;
-        self.changed.extend(&other.changed);
+        self.changed_variables.extend(&other.changed_variables);
     }
 }
 
 /// Returns whether other procedures can access a variable without receiving it as an argument.
-pub(super) fn is_known_outside(procedure: &ProcedureCode, code: &CodeVariable) -> bool {
+pub(super) fn is_non_local(procedure: &ProcedureCode, code: &CodeVariable) -> bool {
     match &code.owner {
         Owner::Unit(scope) => *scope != procedure.scope || code.is_shared,
         Owner::Module(_) | Owner::Common(_) => true,
@@ -67,14 +67,14 @@ pub(super) fn is_known_outside(procedure: &ProcedureCode, code: &CodeVariable) -
 }
 
 /// Returns the reachable nodes of a procedure, or all its nodes if it is entered at an ENTRY statement.
-pub(super) fn reached(procedure: &ProcedureCode, is_entry: bool) -> Vec<CodeNodeId> {
-    if is_entry { (0..procedure.nodes.len()).collect() } else { in_order(&procedure.nodes, procedure.entry) }
+pub(super) fn reachable_nodes(procedure: &ProcedureCode, is_entry: bool) -> Vec<CodeNodeId> {
+    if is_entry { (0..procedure.nodes.len()).collect() } else { topological_order(&procedure.nodes, procedure.entry) }
 }
 
 /// Searches the given files for the possible callees of a call.
 pub(super) fn targets_in(files: Vec<Arc<FileCode>>, callee: &Callee) -> Vec<CallTarget> {
     let target = |code: Arc<FileCode>| {
-        let (index, is_entry) = code.find(callee.module.as_deref(), &callee.key)?;
+        let (index, is_entry) = code.find_procedure(callee.module.as_deref(), &callee.key)?;
         Some(CallTarget { code, index, is_entry })
     };
     files.into_iter().filter_map(target).collect()

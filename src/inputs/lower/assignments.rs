@@ -3,11 +3,11 @@
 use camfort_semantics::flow::{FlowPosition, is_statement_function};
 use camfort_syntax::{ArgumentValue, Expression as Syntax, ExpressionKind, Reference, StatementId};
 
-use super::unit::Lower;
+use super::unit::UnitLowerer;
 use crate::code::{CodeNodeId, NodeKind};
 use crate::expression::DataExpression;
 
-impl Lower<'_> {
+impl UnitLowerer<'_> {
     /// Lowers an assignment that has no call to inline.
     pub(super) fn assignment(
         &mut self,
@@ -19,69 +19,77 @@ impl Lower<'_> {
         if is_statement_function(self.resolved(), id, target) {
             return next;
         }
-        let designator = self.lowering.reference(id, target);
-        if self.lowering.structure(id, target).is_some() {
-            return self.copy(id, target, value, next).unwrap_or_else(|| self.forget(id, position, None, next));
+        let designator = self.expressions.reference(id, target);
+        if self.expressions.structure_type(id, target).is_some() {
+            return self
+                .structure_assignment(id, target, value, next)
+                .unwrap_or_else(|| self.forget_changed(id, position, None, next));
         }
         if !matches!(
             designator,
             DataExpression::Variable(_) | DataExpression::Element(..) | DataExpression::Section(..)
         ) {
-            return self.forget(id, position, None, next);
+            return self.forget_changed(id, position, None, next);
         }
         let is_scalar = self.resolved().rank(self.tree(), id, value) == Some(0);
-        let next = if is_scalar { next } else { self.reallocate(id, target, next) };
-        let value = self.lowering.expression(id, value);
-        let assign = self.add(self.site(id), NodeKind::Assign(designator, value, next));
-        self.forget(id, position, self.resolved().symbol_at(id, target.parts[0].name.name), assign)
+        let next = if is_scalar { next } else { self.forget_bounds(id, target, next) };
+        let value = self.expressions.expression(id, value);
+        let assign = self.add_node(self.site(id), NodeKind::Assign(designator, value, next));
+        self.forget_changed(id, position, self.resolved().symbol_at(id, target.parts[0].name.name), assign)
     }
 
     /// Lowers the intrinsic assignment of one structure to another as an assignment of each component.
-    fn copy(&mut self, id: StatementId, target: &Reference, value: &Syntax, next: CodeNodeId) -> Option<CodeNodeId> {
+    fn structure_assignment(
+        &mut self,
+        id: StatementId,
+        target: &Reference,
+        value: &Syntax,
+        next: CodeNodeId,
+    ) -> Option<CodeNodeId> {
         let ExpressionKind::Reference(source) = &value.kind else { return None };
         if !self.calls.sites(id).is_empty()
-            || self.lowering.structure(id, source) != self.lowering.structure(id, target)
+            || self.expressions.structure_type(id, source) != self.expressions.structure_type(id, target)
         {
             return None;
         }
-        let values = self.lowering.copied_components(id, source)?;
-        let pairs = self.lowering.copied_components(id, target)?.into_iter().zip(values);
-        Some(
-            pairs.fold(next, |next, (component, value)| {
-                self.add(self.site(id), NodeKind::Assign(component, value, next))
-            }),
-        )
+        let values = self.expressions.copied_components(id, source)?;
+        let pairs = self.expressions.copied_components(id, target)?.into_iter().zip(values);
+        Some(pairs.fold(next, |next, (component, value)| {
+            self.add_node(self.site(id), NodeKind::Assign(component, value, next))
+        }))
     }
 
     /// Adds a node that makes the bounds of an array unknown, if the reference is a whole array without declared
     /// bounds.
-    pub(super) fn reallocate(&mut self, id: StatementId, array: &Reference, next: CodeNodeId) -> CodeNodeId {
-        let DataExpression::Variable(variable) = self.lowering.reference(id, array) else { return next };
-        let bounds = &self.lowering.variables[variable.index()].variable.bounds;
+    pub(super) fn forget_bounds(&mut self, id: StatementId, array: &Reference, next: CodeNodeId) -> CodeNodeId {
+        let DataExpression::Variable(variable) = self.expressions.reference(id, array) else { return next };
+        let bounds = &self.expressions.variables[variable.index()].variable.bounds;
         if bounds.first() != Some(&[None, None]) {
             return next;
         }
         let unknown = vec![[DataExpression::Unknown, DataExpression::Unknown]; bounds.len()];
-        self.add(self.site(id), NodeKind::Allocate(variable, unknown, next))
+        self.add_node(self.site(id), NodeKind::Allocate(variable, unknown, next))
     }
 
     /// Lowers one object of an ALLOCATE. Bounds that come from SOURCE= or MOLD= are unknown.
     pub(super) fn allocate(&mut self, id: StatementId, object: &Reference, next: CodeNodeId) -> CodeNodeId {
         let [part] = object.parts.as_slice() else { return next };
-        let [list] = part.lists.as_slice() else { return self.reallocate(id, object, next) };
-        let whole_array = Reference::of_name(part.name);
-        let DataExpression::Variable(variable) = self.lowering.reference(id, &whole_array) else { return next };
+        let [list] = part.lists.as_slice() else { return self.forget_bounds(id, object, next) };
+        let whole_array = Reference::from_name(part.name);
+        let DataExpression::Variable(variable) = self.expressions.reference(id, &whole_array) else { return next };
         let mut bounds = Vec::new();
         for argument in &list.items {
             bounds.push(match &argument.value {
-                ArgumentValue::Expression(upper) => [DataExpression::integer(1), self.lowering.expression(id, upper)],
+                ArgumentValue::Expression(upper) => {
+                    [DataExpression::integer(1), self.expressions.expression(id, upper)]
+                }
                 ArgumentValue::Section(section) => {
                     let (Some(lower), Some(upper)) = (&section.lower, &section.upper) else { return next };
-                    [self.lowering.expression(id, lower), self.lowering.expression(id, upper)]
+                    [self.expressions.expression(id, lower), self.expressions.expression(id, upper)]
                 }
                 ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted | ArgumentValue::Multiple(_) => return next,
             });
         }
-        self.add(self.site(id), NodeKind::Allocate(variable, bounds, next))
+        self.add_node(self.site(id), NodeKind::Allocate(variable, bounds, next))
     }
 }

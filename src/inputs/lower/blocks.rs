@@ -23,7 +23,7 @@ pub(super) struct CommonBlock {
 
 impl CommonBlock {
     /// Returns the position of a variable in the block.
-    pub(super) fn place(&self, symbol: SymbolId) -> Option<usize> {
+    pub(super) fn position(&self, symbol: SymbolId) -> Option<usize> {
         self.members.iter().position(|member| *member == symbol)
     }
 }
@@ -53,7 +53,7 @@ impl CommonBlocks {
                 let is_bounded = |bounds: &Bounds| bounds.lower.is_some() && bounds.upper.is_some();
                 let has_bounds = symbol.shape.as_ref().is_none_or(|shape| shape.bounds.iter().all(is_bounded));
                 block.layout.push(match symbol.type_ {
-                    Some(type_) if type_.derived().is_none() && has_bounds && !symbol.equivalenced => {
+                    Some(type_) if type_.derived().is_none() && has_bounds && !symbol.is_equivalenced => {
                         MemberLayout::Known(type_, symbol.shape.clone())
                     }
                     _ => MemberLayout::Unknown(path.to_path_buf(), member),
@@ -64,7 +64,7 @@ impl CommonBlocks {
     }
 
     /// Returns the COMMON blocks that a program unit declares.
-    pub(super) fn of_unit(&self, unit: UnitId) -> &[CommonBlock] {
+    pub(super) fn for_unit(&self, unit: UnitId) -> &[CommonBlock] {
         self.0.get(&unit).map_or(&[], Vec::as_slice)
     }
 }

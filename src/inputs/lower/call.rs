@@ -10,8 +10,8 @@ use camfort_syntax::{
 };
 
 use super::references::ProcedureUse;
-use super::unit::Lower;
-use crate::code::{ActualArgument, CodeNodeId, Invocation, NodeKind, Presence, variable_of};
+use super::unit::UnitLowerer;
+use crate::code::{ActualArgument, CodeNodeId, Invocation, NodeKind, Presence, base_variable};
 use crate::expression::{DataExpression, DataOperator, Value};
 
 /// The maximum number of actual arguments that are bound when a call is inlined.
@@ -19,13 +19,13 @@ const MAX_ARGUMENTS: usize = 1000;
 /// The maximum number of dimensions of an MPI process grid.
 const MAX_GRID_RANK: i64 = 7;
 
-impl<'t> Lower<'t> {
+impl<'t> UnitLowerer<'t> {
     /// Returns the principal call of a statement, which is the only call that can be inlined. The principal call is a
     /// CALL, a defined assignment, or a function or defined operation whose result is assigned to a scalar, as in
     /// `status = configure(name)`. It may be the action of an IF statement.
     pub(super) fn principal_call(&self, id: StatementId) -> Option<&'t CallSite<'t>> {
         let (tree, resolved) = (self.tree(), self.resolved());
-        let kind = tree.statements[id].kind.executed();
+        let kind = tree.statements[id].kind.executed_statement();
         if let StatementKind::Call { procedure } = kind {
             return self.calls.site(id, procedure);
         }
@@ -37,11 +37,11 @@ impl<'t> Lower<'t> {
         let sites = self.calls.sites(id);
         let is_scalar = || {
             resolved.classify(tree, id, target).as_slice() == [PartClass::Scalar]
-                && self.lowering.structure(id, target).is_none()
+                && self.expressions.structure_type(id, target).is_none()
         };
         let assignment = sites.last().filter(|call| call.form == CallForm::Assignment);
         let call = assignment.or_else(|| sites.iter().find(|call| is_value(call)).filter(|_| is_scalar()))?;
-        call.known().map(|_| call)
+        call.known_callee().map(|_| call)
     }
 
     /// Lowers the call that `principal_call` finds in a statement.
@@ -50,7 +50,7 @@ impl<'t> Lower<'t> {
         let list = call.reference.and_then(|reference| reference.parts.last()?.lists.first());
         let items: &[SyntaxArgument] = list.map_or(&[], |list| &list.items);
         if may_jump(self.tree(), id) {
-            return self.add(site, NodeKind::Lost);
+            return self.add_node(site, NodeKind::Unmodelled);
         }
         let message_arguments =
             items.iter().filter(|item| item.keyword.is_none_or(|keyword| self.text(keyword.name) != "file"));
@@ -58,23 +58,23 @@ impl<'t> Lower<'t> {
         let message = texts.join(": ");
         let fatal = self.failures.fatal_procedure(call.name);
         let fatal_condition = match fatal.map(|fatal| &fatal.only_if) {
-            Some(None) => return self.add(site, NodeKind::Fail(message)),
-            Some(Some(fatal_argument)) => self.fatal_argument(call, fatal_argument),
+            Some(None) => return self.add_node(site, NodeKind::Fail(message)),
+            Some(Some(fatal_argument)) => self.fatal_condition(call, fatal_argument),
             None => None,
         };
         if let Some(node) = self.well_known_call(position, call, items, &message, next) {
             return node;
         }
         let node = match self.targets(call).as_slice() {
-            [] => self.forget(id, position, None, next),
+            [] => self.forget_changed(id, position, None, next),
             [(callee, kind)] => self.invocation(position, call, (callee.clone(), *kind), &message, next),
             callees => callees.iter().fold(next, |next, (callee, kind)| {
                 self.invocation(position, call, (callee.clone(), kind.not_inlined()), &message, next)
             }),
         };
         let Some(condition) = fatal_condition else { return node };
-        let failure_node = self.add(site, NodeKind::Fail(message));
-        self.add(site, NodeKind::Branch(condition, failure_node, node))
+        let failure_node = self.add_node(site, NodeKind::Fail(message));
+        self.add_node(site, NodeKind::Branch(condition, failure_node, node))
     }
 
     /// Returns the text of a character literal, or of the literals in a concatenation.
@@ -97,8 +97,8 @@ impl<'t> Lower<'t> {
         next: CodeNodeId,
     ) -> Option<CodeNodeId> {
         let id = call.statement;
-        let is_user_defined = match call.known() {
-            Some(ProcedureLocation::Here(_)) => true,
+        let is_user_defined = match call.known_callee() {
+            Some(ProcedureLocation::ThisFile(_)) => true,
             Some(ProcedureLocation::OtherFile { module, .. }) => module.is_some() && call.name != "mpi_bcast",
             None => false,
         };
@@ -114,19 +114,19 @@ impl<'t> Lower<'t> {
                 let next = self.set_status(id, expression(1), 0, next);
                 self.set_status(id, expression(2), 0, next)
             }
-            "mpi_dims_create" => self.create_dimensions(id, (expression(2)?, expression(3)), next)?,
+            "mpi_dims_create" => self.dims_create(id, (expression(2)?, expression(3)), next)?,
             "move_alloc" => {
-                let next = self.forget(id, flow_position, None, next);
+                let next = self.forget_changed(id, flow_position, None, next);
                 call.arguments
                     .iter()
                     .filter_map(SiteArgument::reference)
-                    .fold(next, |next, reference| self.reallocate(id, reference, next))
+                    .fold(next, |next, reference| self.forget_bounds(id, reference, next))
             }
             name => match Termination::from_name(name)? {
                 Termination::Exit => self.stop(id, false, expression(0)),
                 Termination::ReplaceableHandler if self.calls.externals().is_defined(name) => return None,
                 Termination::Abort | Termination::LibraryAbort | Termination::ReplaceableHandler => {
-                    self.add(self.site(id), NodeKind::Fail(message.to_owned()))
+                    self.add_node(self.site(id), NodeKind::Fail(message.to_owned()))
                 }
             },
         })
@@ -143,9 +143,9 @@ impl<'t> Lower<'t> {
     ) -> CodeNodeId {
         let id = call.statement;
         let (arguments, presence) = self.arguments(call);
-        let result = match self.tree().statements[id].kind.executed() {
+        let result = match self.tree().statements[id].kind.executed_statement() {
             StatementKind::Assignment { target, .. } if call.is_function => {
-                variable_of(&self.lowering.reference(id, target))
+                base_variable(&self.expressions.reference(id, target))
             }
             _ => None,
         };
@@ -155,23 +155,23 @@ impl<'t> Lower<'t> {
         let invocation = Invocation {
             result,
             callee,
-            written: if call.form == CallForm::Direct { call.name.to_owned() } else { String::new() },
+            written_name: if call.form == CallForm::Direct { call.name.to_owned() } else { String::new() },
             arguments,
             presence,
             keywords: keywords.map(|keyword| self.text(keyword.name).to_owned()).collect(),
-            changes: Vec::new(),
-            parts: Vec::new(),
+            changed_variables: Vec::new(),
+            partly_passed_variables: Vec::new(),
             message: message.to_owned(),
             may_be_library: is_doubtful && !call.arguments.is_empty(),
             kind,
             next,
         };
-        let node = self.add(self.site(id), NodeKind::Call(Box::new(invocation)));
-        let symbols = self.changed(position, position + 1);
-        self.forgotten.push((node, symbols));
+        let node = self.add_node(self.site(id), NodeKind::Call(Box::new(invocation)));
+        let symbols = self.changed_symbols(position, position + 1);
+        self.forgotten_symbols.push((node, symbols));
         let names = call.arguments.iter().filter_map(|argument| argument.reference()?.as_name());
         let whole_arguments = names.filter_map(|name| self.resolved().symbol_at(id, name.name)).collect();
-        self.wholes.insert(node, whole_arguments);
+        self.whole_arguments.insert(node, whole_arguments);
         node
     }
 
@@ -187,15 +187,15 @@ impl<'t> Lower<'t> {
 
     /// Lowers MPI_DIMS_CREATE for a `dims` array of constant size. The call changes only the elements that are not
     /// positive.
-    fn create_dimensions(
+    fn dims_create(
         &mut self,
         id: StatementId,
         (extents, status): (&Expression, Option<&Expression>),
         next: CodeNodeId,
     ) -> Option<CodeNodeId> {
-        let DataExpression::Variable(array) = self.lowering.expression(id, extents) else { return None };
+        let DataExpression::Variable(array) = self.expressions.expression(id, extents) else { return None };
         let &[[Some(1), Some(count @ ..=MAX_GRID_RANK)]] =
-            self.lowering.variables[array.index()].variable.bounds.as_slice()
+            self.expressions.variables[array.index()].variable.bounds.as_slice()
         else {
             return None;
         };
@@ -204,8 +204,8 @@ impl<'t> Lower<'t> {
         for index in 1..=count {
             let extent = DataExpression::Element(array, vec![DataExpression::integer(index)]);
             let is_positive = DataExpression::binary(DataOperator::Greater, extent.clone(), DataExpression::integer(0));
-            let chosen = self.add(site, NodeKind::Assign(extent, DataExpression::Unknown, next));
-            next = self.add(site, NodeKind::Branch(is_positive, next, chosen));
+            let chosen = self.add_node(site, NodeKind::Assign(extent, DataExpression::Unknown, next));
+            next = self.add_node(site, NodeKind::Branch(is_positive, next, chosen));
         }
         Some(next)
     }
@@ -226,7 +226,7 @@ impl<'t> Lower<'t> {
             arguments[index] =
                 match call.interface.and_then(|interface| interface.dummies.get(index)).zip(item.expression()) {
                     // A VALUE argument is a copy, so nothing is copied back.
-                    Some((dummy, value)) if dummy.properties.value => match self.lowering.expression(id, value) {
+                    Some((dummy, value)) if dummy.attributes.value => match self.expressions.expression(id, value) {
                         DataExpression::Element(..) => ActualArgument::Value(DataExpression::Unknown),
                         value => ActualArgument::Value(value),
                     },
@@ -244,30 +244,30 @@ impl<'t> Lower<'t> {
     /// absent, so the presence of a pointer or allocatable argument may be unknown.
     fn presence(&self, id: StatementId, value: Option<&Expression>) -> Presence {
         let Some(value) = value else { return Presence::Unknown };
-        let ExpressionKind::Reference(reference) = &value.kind else { return Presence::Given };
+        let ExpressionKind::Reference(reference) = &value.kind else { return Presence::Present };
         let Some(symbol) = self.resolved().symbol_at(id, reference.parts[0].name.name) else {
             return Presence::Unknown;
         };
         let declaration = self.resolved().symbol(symbol);
-        match self.lowering.dummies.get(&symbol) {
+        match self.expressions.dummies.get(&symbol) {
             _ if declaration.is_pointer || declaration.is_allocatable || reference.parts.len() > 1 => Presence::Unknown,
-            Some(&position) if reference.as_name().is_some() => Presence::As(position),
-            _ => Presence::Given,
+            Some(&position) if reference.as_name().is_some() => Presence::SameAsDummy(position),
+            _ => Presence::Present,
         }
     }
 
     /// Returns the condition that an argument must satisfy for a user-configured error routine to end the program.
-    fn fatal_argument(&mut self, call: &CallSite<'t>, fatal_argument: &FatalArgument) -> Option<DataExpression> {
+    fn fatal_condition(&mut self, call: &CallSite<'t>, fatal_argument: &FatalArgument) -> Option<DataExpression> {
         let id = call.statement;
         let dummies = call.interface.map_or(&[][..], |interface| &interface.dummies);
         let dummy = dummies.iter().position(|dummy| dummy.name == fatal_argument.argument);
         let position = dummy.and_then(|dummy| call.positions().iter().position(|&candidate| candidate == Some(dummy)));
         let (actual, value) = fatal_argument.comparison(&self.tree().names, call.reference?, position)?;
-        let actual = self.lowering.expression(id, actual);
+        let actual = self.expressions.expression(id, actual);
         let value = match value {
             FatalValue::Integer(value) => DataExpression::integer(value),
-            FatalValue::Text(text) => DataExpression::Constant(Value::text(text.as_bytes())),
-            FatalValue::Constant(name) => self.lowering.reference(id, &name),
+            FatalValue::Text(text) => DataExpression::Constant(Value::from_text(text.as_bytes())),
+            FatalValue::Constant(name) => self.expressions.reference(id, &name),
         };
         Some(DataExpression::binary(DataOperator::Equal, actual, value))
     }
@@ -275,16 +275,16 @@ impl<'t> Lower<'t> {
     fn argument(&mut self, id: StatementId, value: Option<&Expression>) -> ActualArgument {
         let Some(value) = value else { return ActualArgument::None };
         if let ExpressionKind::Reference(reference) = &value.kind
-            && let Some(path) = self.lowering.component_path(reference)
+            && let Some(path) = self.expressions.component_path(reference)
             && let Some(symbol) = self.resolved().symbol_at(id, reference.parts[0].name.name)
             && matches!(self.resolved().symbol(symbol).kind, SymbolKind::Variable)
         {
             // Lowering the reference creates its variable, if it has one.
-            self.lowering.reference(id, reference);
-            let (owner, base_name) = self.lowering.owner(symbol);
+            self.expressions.reference(id, reference);
+            let (owner, base_name) = self.expressions.owner(symbol);
             return ActualArgument::Variable(owner, format!("{base_name}{path}"));
         }
-        match self.lowering.expression(id, value) {
+        match self.expressions.expression(id, value) {
             DataExpression::Unknown => ActualArgument::None,
             value => ActualArgument::Value(value),
         }

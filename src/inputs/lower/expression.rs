@@ -21,7 +21,7 @@ use crate::expression::{DataExpression, DataSubscript, DataType, DataVariable, D
 const MAX_DECLARED_VALUE: usize = 20_000;
 
 /// Lowers the expressions of one program unit, and collects its variables.
-pub(super) struct Lowering<'t> {
+pub(super) struct ExpressionLowerer<'t> {
     pub tree: &'t Tree,
     /// The resolved names of the tree.
     pub resolved: &'t Resolved,
@@ -30,28 +30,28 @@ pub(super) struct Lowering<'t> {
     /// The position of each dummy argument, by its symbol.
     pub dummies: FxHashMap<SymbolId, usize>,
     /// The initial values of variables and the values of named constants of this file.
-    pub initial: &'t InitialValues<'t>,
+    pub initial_values: &'t InitialValues<'t>,
     /// The COMMON blocks of the unit.
-    pub blocks: &'t [CommonBlock],
+    pub common_blocks: &'t [CommonBlock],
     pub variables: Vec<CodeVariable>,
     by_name: FxHashMap<(SymbolId, String), DataVariableId>,
     /// The symbol to which each variable belongs, such as `grid` for `grid%nx`.
-    pub roots: Vec<SymbolId>,
+    pub root_symbols: Vec<SymbolId>,
     /// A cache of the lowered values from declarations. An entry is `None` while that value is being lowered, because a
     /// value may refer to the shape of its own variable.
     declared_values: FxHashMap<SymbolId, Option<DataExpression>>,
     /// The declared upper bound of the last dimension of each explicit-shape dummy array. The actual argument may be
     /// longer.
-    ends: FxHashMap<SymbolId, (StatementId, &'t Syntax)>,
+    last_upper_bounds: FxHashMap<SymbolId, (StatementId, &'t Syntax)>,
     /// Whether the declared bounds of arrays may be wrong, because of an unparsed statement or an include file that the
     /// build may replace.
     pub has_doubtful_bounds: bool,
     /// The include files that a build may replace, because they exist in several versions or contain an unparsed
     /// statement. The values of the constants in these files are treated as unknown.
-    templates: Vec<usize>,
+    replaceable_includes: Vec<usize>,
 }
 
-impl<'t> Lowering<'t> {
+impl<'t> ExpressionLowerer<'t> {
     /// Starts lowering a unit.
     pub(super) fn new(
         tree: &'t Tree,
@@ -64,37 +64,37 @@ impl<'t> Lowering<'t> {
         let ambiguous =
             tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::AmbiguousInclude { .. }));
         let templates: Vec<usize> = ambiguous.map(|(span, _)| tree.source.texts.index_at(span.start)).collect();
-        Lowering {
+        ExpressionLowerer {
             tree,
             resolved,
             scope,
             dummies,
-            initial,
-            blocks,
+            initial_values: initial,
+            common_blocks: blocks,
             variables,
             by_name,
-            roots,
+            root_symbols: roots,
             declared_values: FxHashMap::default(),
-            ends: FxHashMap::default(),
+            last_upper_bounds: FxHashMap::default(),
             has_doubtful_bounds: !templates.is_empty(),
-            templates,
+            replaceable_includes: templates,
         }
     }
 
     /// Records whether a statement was parsed, and the upper bound of the last dimension of each dummy array that it
     /// declares.
-    pub(super) fn note_statement(&mut self, id: StatementId) {
+    pub(super) fn record_statement(&mut self, id: StatementId) {
         if let StatementKind::Unparsed(_) = self.tree.statements[id].kind {
             let text = self.tree.source.texts.index_at(self.tree.statements[id].span.start);
             self.has_doubtful_bounds = true;
-            self.templates.extend(Some(text).filter(|&text| text > 0));
+            self.replaceable_includes.extend(Some(text).filter(|&text| text > 0));
         }
         for (entity, spec) in self.tree.statements[id].kind.shapes() {
             if let Some(DimensionSpec::Explicit(_, upper)) = spec.dimensions.last()
                 && let Some(symbol) =
                     self.resolved.symbol_at(id, entity.name.name).filter(|symbol| self.dummies.contains_key(symbol))
             {
-                self.ends.insert(symbol, (id, upper));
+                self.last_upper_bounds.insert(symbol, (id, upper));
             }
         }
     }
@@ -110,7 +110,8 @@ impl<'t> Lowering<'t> {
             return (Owner::Dummy(position), String::new());
         }
         if declaration.in_common
-            && let Some((block, position)) = self.blocks.iter().find_map(|block| Some((block, block.place(symbol)?)))
+            && let Some((block, position)) =
+                self.common_blocks.iter().find_map(|block| Some((block, block.position(symbol)?)))
         {
             return (Owner::Common(block.name.clone()), position.to_string());
         }
@@ -120,14 +121,14 @@ impl<'t> Lowering<'t> {
             return (Owner::Module(origin.module.to_owned()), origin.name.to_owned());
         }
         let name = self.text(declaration.name).to_owned();
-        match self.module_of(declaration) {
+        match self.declaring_module(declaration) {
             Some(module) => (Owner::Module(module), name),
             None => (Owner::Unit(declaration.scope), name),
         }
     }
 
     /// Returns the module that declares a symbol.
-    fn module_of(&self, symbol: &Symbol) -> Option<String> {
+    fn declaring_module(&self, symbol: &Symbol) -> Option<String> {
         let camfort_semantics::names::ScopeKind::Unit(unit) = self.resolved.scope_kind(symbol.scope) else {
             return None;
         };
@@ -150,7 +151,7 @@ impl<'t> Lowering<'t> {
         let (owner, base_name) = self.owner(symbol);
         let data_type = type_.and_then(data_type);
         // A variable that may change without being named is never known.
-        let is_opaque = declaration.equivalenced
+        let is_opaque = declaration.is_equivalenced
             || (declaration.in_common && !matches!(owner, Owner::Common(_)))
             || declaration.is_pointer
             || declaration.is_target
@@ -178,26 +179,26 @@ impl<'t> Lowering<'t> {
             module_file,
             path: format!("{base_name}{path}"),
             is_shared,
-            initial: None,
+            initial_value: None,
         });
-        self.roots.push(symbol);
+        self.root_symbols.push(symbol);
         self.by_name.insert((symbol, path.to_owned()), id);
         if path.is_empty() {
-            self.variables[id.index()].initial = self.initial_value(symbol);
+            self.variables[id.index()].initial_value = self.initial_value(symbol);
         }
         id
     }
 
     /// Returns the initial value that this file declares for a variable or named constant, and the declaring statement.
     fn declared_value(&self, symbol: SymbolId) -> Option<(StatementId, &'t Syntax)> {
-        self.initial.of_variable(symbol).or_else(|| match self.owner(symbol) {
-            (Owner::Module(module), name) => self.initial.of_module(&module, &name),
+        self.initial_values.variable_value(symbol).or_else(|| match self.owner(symbol) {
+            (Owner::Module(module), name) => self.initial_values.module_value(&module, &name),
             _ => None,
         })
     }
 
     /// Lowers the value in a symbol's declaration, unless that value refers to itself or is too large.
-    fn value_of_declaration(&mut self, symbol: SymbolId) -> Option<DataExpression> {
+    fn lower_declared_value(&mut self, symbol: SymbolId) -> Option<DataExpression> {
         if let Some(cached_value) = self.declared_values.get(&symbol) {
             return cached_value.clone();
         }
@@ -211,21 +212,21 @@ impl<'t> Lowering<'t> {
 
     /// Returns the initial value of a variable, if its declaration specifies one.
     pub(super) fn initial_value(&mut self, symbol: SymbolId) -> Option<DataExpression> {
-        let value = self.value_of_declaration(symbol)?;
+        let value = self.lower_declared_value(symbol)?;
         let mut is_constant = !value.has_unknown();
-        value.variables(&mut |_| is_constant = false);
+        value.for_each_variable(&mut |_| is_constant = false);
         is_constant.then_some(value)
     }
 
     /// Returns the variables that have been created so far for a symbol and its components.
     pub(super) fn variables_of(&self, symbol: SymbolId) -> Vec<DataVariableId> {
-        let matching_roots = self.roots.iter().enumerate().filter(|(_, root)| **root == symbol);
+        let matching_roots = self.root_symbols.iter().enumerate().filter(|(_, root)| **root == symbol);
         matching_roots.map(|(index, _)| DataVariableId(index as u32)).collect()
     }
 
     /// Creates the variables for a symbol that this program unit may change without naming it. They are needed because
     /// other units may use the symbol or its components.
-    pub(super) fn represent(&mut self, symbol: SymbolId) {
+    pub(super) fn create_variables(&mut self, symbol: SymbolId) {
         let declaration = self.resolved.symbol(symbol);
         if !matches!(declaration.kind, SymbolKind::Variable) {
             return;
@@ -294,7 +295,7 @@ impl<'t> Lowering<'t> {
                 self.real(statement, literal).map_or(DataExpression::Unknown, DataExpression::Constant)
             }
             LiteralKind::Character => string_contents(text)
-                .map_or(DataExpression::Unknown, |text| DataExpression::Constant(Value::text(text.as_bytes()))),
+                .map_or(DataExpression::Unknown, |text| DataExpression::Constant(Value::from_text(text.as_bytes()))),
             LiteralKind::Integer(None) | LiteralKind::Boz | LiteralKind::Hollerith => DataExpression::Unknown,
         }
     }
@@ -318,9 +319,9 @@ impl<'t> Lowering<'t> {
         };
         let (resolved, tree) = (self.resolved, self.tree);
         let declaration = resolved.symbol(symbol);
-        let is_in_template = |span: Span| self.templates.contains(&tree.source.texts.index_at(span.start));
+        let is_in_template = |span: Span| self.replaceable_includes.contains(&tree.source.texts.index_at(span.start));
         match &declaration.kind {
-            SymbolKind::Parameter(_) if declaration.declared.is_some_and(is_in_template) => {
+            SymbolKind::Parameter(_) if declaration.declaration_span.is_some_and(is_in_template) => {
                 return DataExpression::Unknown;
             }
             SymbolKind::Parameter(Some(value))
@@ -333,7 +334,7 @@ impl<'t> Lowering<'t> {
             // The value of a constant from another file is the initial value of its variable.
             SymbolKind::Parameter(_) if declaration.use_associated && self.declared_value(symbol).is_none() => {}
             SymbolKind::Parameter(_) if reference.as_name().is_some() => {
-                let value = self.value_of_declaration(symbol).unwrap_or(DataExpression::Unknown);
+                let value = self.lower_declared_value(symbol).unwrap_or(DataExpression::Unknown);
                 let type_ = declaration.type_.and_then(data_type);
                 return if declaration.shape.is_none() && matches!(type_, Some(DataType::Real(_))) {
                     converted(&value, type_, &[])
@@ -344,14 +345,16 @@ impl<'t> Lowering<'t> {
             SymbolKind::Parameter(_) => {}
             SymbolKind::Intrinsic => return self.intrinsic(statement, reference),
             // `z%re` is not a separate variable.
-            _ if reference.parts.len() > 1 && declaration.type_.is_some_and(|type_| type_.base.is_data()) => {
+            _ if reference.parts.len() > 1
+                && declaration.type_.is_some_and(|type_| type_.base.is_character_or_floating()) =>
+            {
                 return DataExpression::Unknown;
             }
             SymbolKind::Variable | SymbolKind::Function { .. } => {}
             _ => return DataExpression::Unknown,
         }
         let classes = resolved.classify(tree, statement, reference);
-        let shapes = resolved.shapes(tree, statement, reference);
+        let shapes = resolved.part_shapes(tree, statement, reference);
         let type_ = resolved.type_of(tree, statement, reference);
         let (mut path, mut bounds, mut subscripts, mut substring) = (String::new(), Vec::new(), Vec::new(), None);
         let mut has_subscripts = false;
@@ -399,10 +402,10 @@ impl<'t> Lowering<'t> {
         // The bound is removed while it is lowered, because it may refer to the array itself.
         if let ([_], Some(DataSubscript::Range(_, upper @ None, _))) =
             (reference.parts.as_slice(), subscripts.last_mut())
-            && let Some((id, end)) = self.ends.remove(&symbol)
+            && let Some((id, end)) = self.last_upper_bounds.remove(&symbol)
         {
             (*upper, has_subscripts) = (Some(self.expression(id, end)), true);
-            self.ends.insert(symbol, (id, end));
+            self.last_upper_bounds.insert(symbol, (id, end));
         }
         let variable = self.variable(symbol, &path, type_, &bounds);
         if self.resolved.has_pointer_component(self.tree, statement, reference) {
@@ -456,7 +459,7 @@ impl<'t> Lowering<'t> {
 
     /// Lowers a reference to an intrinsic function.
     fn intrinsic(&mut self, statement: StatementId, reference: &Reference) -> DataExpression {
-        if let Some(value) = self.constant(statement, reference) {
+        if let Some(value) = self.constant_intrinsic(statement, reference) {
             return DataExpression::integer(value);
         }
         let [part] = reference.parts.as_slice() else { return DataExpression::Unknown };
@@ -475,14 +478,14 @@ impl<'t> Lowering<'t> {
     }
 
     /// Evaluates an intrinsic function whose arguments are constant.
-    fn constant(&self, statement: StatementId, reference: &Reference) -> Option<i64> {
+    fn constant_intrinsic(&self, statement: StatementId, reference: &Reference) -> Option<i64> {
         let span = reference.parts[0].name.span;
         let expression = Syntax { kind: ExpressionKind::Reference(reference.clone()), span };
-        self.resolved.constant(self.tree, statement, &expression)
+        self.resolved.integer_constant(self.tree, statement, &expression)
     }
 
     /// Returns the derived type of a reference to a structure.
-    pub(super) fn structure(&self, statement: StatementId, reference: &Reference) -> Option<TypeId> {
+    pub(super) fn structure_type(&self, statement: StatementId, reference: &Reference) -> Option<TypeId> {
         match self.resolved.type_of(self.tree, statement, reference)?.base {
             BaseType::Derived(id) | BaseType::Class(id) => Some(id),
             _ => None,

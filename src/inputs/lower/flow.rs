@@ -3,14 +3,14 @@
 use camfort_source::limits;
 use camfort_syntax::{CaseRange, Construct, ConstructKind, DoControl, Name, StatementId, StatementKind};
 
-use super::unit::{Enclosing, Lower};
+use super::unit::{EnclosingConstruct, UnitLowerer};
 use crate::code::{CodeLine, CodeNodeId, DoLoop, NodeKind, successors};
 use crate::expression::{DataExpression, DataOperator, DataType, DataVariableId, Value};
 
 /// The maximum nesting depth of constructs that are modelled.
 const MAX_DEPTH: usize = 100;
 
-impl<'t> Lower<'t> {
+impl<'t> UnitLowerer<'t> {
     /// Lowers the construct that spans the unit's statements from index `start` up to index `end`.
     pub(super) fn construct(
         &mut self,
@@ -20,23 +20,23 @@ impl<'t> Lower<'t> {
         next: CodeNodeId,
     ) -> CodeNodeId {
         if limits::reached!(MAX_DEPTH, self.depth >= MAX_DEPTH) {
-            return self.add(CodeLine::default(), NodeKind::Lost);
+            return self.add_node(CodeLine::default(), NodeKind::Unmodelled);
         }
         self.depth += 1;
-        let id = self.own[start];
+        let id = self.statements[start];
         let name = self.tree().statements[id].construct_name.map(|name| name.name);
         let node = match construct.kind {
             ConstructKind::Do => self.do_construct(construct, start, end, name, next),
             ConstructKind::If | ConstructKind::SelectCase | ConstructKind::SelectType | ConstructKind::SelectRank => {
-                self.enclosing.push(Enclosing { name, is_loop: false, again: next, after: next });
-                let after = self.end_label(construct, next);
+                self.enclosing.push(EnclosingConstruct { name, is_loop: false, cycle_target: next, exit_target: next });
+                let after = self.define_end_label(construct, next);
                 let node = self.branches(construct, start, end, after);
                 self.enclosing.pop();
                 node
             }
             ConstructKind::Associate | ConstructKind::Block | ConstructKind::Critical | ConstructKind::ChangeTeam => {
-                self.enclosing.push(Enclosing { name, is_loop: false, again: next, after: next });
-                let after = self.end_label(construct, next);
+                self.enclosing.push(EnclosingConstruct { name, is_loop: false, cycle_target: next, exit_target: next });
+                let after = self.define_end_label(construct, next);
                 let last = if construct.end.is_some() { end - 1 } else { end };
                 let node = self.sequence(start + 1, last.max(start + 1), after);
                 self.enclosing.pop();
@@ -56,11 +56,11 @@ impl<'t> Lower<'t> {
 
     /// Returns whether the nodes from index `start` onward have no effect other than to change variables, and always
     /// lead to `next`.
-    fn is_silent(&self, start: CodeNodeId, next: CodeNodeId) -> bool {
+    fn only_changes_variables(&self, start: CodeNodeId, next: CodeNodeId) -> bool {
         self.nodes[start..].iter().all(|node| {
             let changes = match &node.kind {
                 NodeKind::Pass(_)
-                | NodeKind::Again(_)
+                | NodeKind::LoopBack(_)
                 | NodeKind::Assign(..)
                 | NodeKind::Allocate(..)
                 | NodeKind::Forget(..)
@@ -73,14 +73,14 @@ impl<'t> Lower<'t> {
                 | NodeKind::Fail(_)
                 | NodeKind::Stop
                 | NodeKind::Return
-                | NodeKind::Lost => false,
+                | NodeKind::Unmodelled => false,
             };
             changes && successors(&node.kind).iter().all(|&to| to + 1 >= start || to == next)
         })
     }
 
     /// Makes a jump to the label of a construct's END statement continue at the code after the construct.
-    fn end_label(&mut self, construct: &Construct, next: CodeNodeId) -> CodeNodeId {
+    fn define_end_label(&mut self, construct: &Construct, next: CodeNodeId) -> CodeNodeId {
         construct.end.map_or(next, |end| self.define_label(end, next))
     }
 
@@ -92,42 +92,42 @@ impl<'t> Lower<'t> {
         name: Option<Name>,
         next: CodeNodeId,
     ) -> CodeNodeId {
-        let id = self.own[first_index];
+        let id = self.statements[first_index];
         let site = self.site(id);
         let StatementKind::Do { control, .. } = &self.tree().statements[id].kind else {
-            return self.add(site, NodeKind::Lost);
+            return self.add_node(site, NodeKind::Unmodelled);
         };
         if let DoControl::Concurrent(_) = control {
             return self.forget_range(first_index, end, next);
         }
         let start = self.nodes.len() + 1;
-        let head = self.add(site, NodeKind::Lost);
-        let latch = self.add(site, NodeKind::Again(head));
+        let head = self.add_node(site, NodeKind::Unmodelled);
+        let latch = self.add_node(site, NodeKind::LoopBack(head));
         let body_end = match construct.end {
             Some(end) => {
                 self.define_label(end, latch);
-                self.index(end)
+                self.statement_index(end)
             }
             None => end,
         };
         let is_counted = matches!(control, DoControl::Counted { .. });
         let cycle_target = if is_counted { latch } else { head };
-        self.enclosing.push(Enclosing { name, is_loop: true, again: cycle_target, after: next });
+        self.enclosing.push(EnclosingConstruct { name, is_loop: true, cycle_target, exit_target: next });
         let body = self.sequence(first_index + 1, body_end.max(first_index + 1), cycle_target);
         self.enclosing.pop();
         self.nodes[head].kind = match control {
             DoControl::Forever => NodeKind::Pass(body),
             DoControl::While(condition) => {
-                let condition = NodeKind::Branch(self.lowering.expression(id, condition), body, next);
-                let branch = self.add(site, condition.clone());
+                let condition = NodeKind::Branch(self.expressions.expression(id, condition), body, next);
+                let branch = self.add_node(site, condition.clone());
                 // The functions in the condition are called in each iteration.
-                match self.referenced(id, branch) {
+                match self.add_referenced_procedures(id, branch) {
                     first if first == branch => condition,
                     first => NodeKind::Pass(first),
                 }
             }
             DoControl::Counted { variable, lower, upper, step } => {
-                let designator = self.lowering.reference(id, variable);
+                let designator = self.expressions.reference(id, variable);
                 let counter = match designator {
                     DataExpression::Variable(candidate)
                         if matches!(self.type_of(candidate), Some(DataType::Integer(_))) =>
@@ -137,58 +137,58 @@ impl<'t> Lower<'t> {
                     _ => None,
                 };
                 let Some(variable) = counter else {
-                    if self.is_silent(start, next) {
+                    if self.only_changes_variables(start, next) {
                         return self.forget_range(first_index, end, next);
                     }
                     // The trip count is unknown.
                     let symbol = self.resolved().symbol_at(id, variable.parts[0].name.name);
-                    let branch = self.add(site, NodeKind::Branch(DataExpression::Unknown, body, next));
+                    let branch = self.add_node(site, NodeKind::Branch(DataExpression::Unknown, body, next));
                     let first = self.forget_symbols(site, symbol.into_iter().collect(), branch);
                     self.nodes[head].kind = NodeKind::Pass(first);
                     return head;
                 };
                 let step = match step {
                     None => Some(1),
-                    Some(step) => self.resolved().constant(self.tree(), id, step).filter(|&step| step != 0),
+                    Some(step) => self.resolved().integer_constant(self.tree(), id, step).filter(|&step| step != 0),
                 };
-                let lower = self.lowering.expression(id, lower);
-                let upper = self.lowering.expression(id, upper);
+                let lower = self.expressions.expression(id, lower);
+                let upper = self.expressions.expression(id, upper);
                 NodeKind::Do(DoLoop { variable, lower, upper, step, body, after: next })
             }
-            DoControl::Concurrent(_) => NodeKind::Lost,
+            DoControl::Concurrent(_) => NodeKind::Unmodelled,
         };
         head
     }
 
     fn type_of(&self, variable: DataVariableId) -> Option<DataType> {
-        self.lowering.variables[variable.index()].variable.data_type
+        self.expressions.variables[variable.index()].variable.data_type
     }
 
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other header has an unknown condition")]
     fn branches(&mut self, construct: &'t Construct, start: usize, end: usize, next: CodeNodeId) -> CodeNodeId {
-        let id = self.own[start];
+        let id = self.statements[start];
         let selector = match &self.tree().statements[id].kind {
-            StatementKind::SelectCase(selector) => self.lowering.expression(id, selector),
+            StatementKind::SelectCase(selector) => self.expressions.expression(id, selector),
             _ => DataExpression::Unknown,
         };
         let last = if construct.end.is_some() { end - 1 } else { end };
-        let headers: Vec<usize> = construct.headers.iter().map(|&header| self.index(header)).collect();
+        let headers: Vec<usize> = construct.headers.iter().map(|&header| self.statement_index(header)).collect();
         let mut else_node = next;
         let (mut cases, mut default) = (Vec::new(), None);
         for (index, &header) in headers.iter().enumerate().rev() {
             let to = headers.get(index + 1).copied().unwrap_or(last);
-            let id = self.own[header];
+            let id = self.statements[header];
             let block = (header + 1, to.max(header + 1));
             let body = self.sequence(block.0, block.1, next);
             match &self.tree().statements[id].kind {
                 StatementKind::IfThen(condition) | StatementKind::ElseIf(condition, _) => {
-                    let condition = self.lowering.expression(id, condition);
+                    let condition = self.expressions.expression(id, condition);
                     cases.push((id, condition, body, block));
                 }
                 StatementKind::Else(_) => (else_node, default) = (body, Some(block)),
                 StatementKind::Case { ranges, .. } if ranges.is_empty() => (else_node, default) = (body, Some(block)),
                 StatementKind::Case { ranges, .. } => {
-                    let condition = self.case(id, &selector, ranges);
+                    let condition = self.case_condition(id, &selector, ranges);
                     cases.push((id, condition, body, block));
                 }
                 StatementKind::SelectCase(_) | StatementKind::SelectType(_) | StatementKind::SelectRank(_) => {}
@@ -196,27 +196,27 @@ impl<'t> Lower<'t> {
             }
         }
         for (id, condition, body, (from, to)) in cases {
-            else_node = self.add(self.site(id), NodeKind::Branch(condition, body, else_node));
-            self.note_message(else_node, true, from, to);
+            else_node = self.add_node(self.site(id), NodeKind::Branch(condition, body, else_node));
+            self.record_message(else_node, true, from, to);
             if let Some((from, to)) = default.take() {
-                self.note_message(else_node, false, from, to);
+                self.record_message(else_node, false, from, to);
             }
         }
         else_node
     }
 
-    fn case(&mut self, id: StatementId, selector: &DataExpression, ranges: &[CaseRange]) -> DataExpression {
+    fn case_condition(&mut self, id: StatementId, selector: &DataExpression, ranges: &[CaseRange]) -> DataExpression {
         let compare = |operator, value| DataExpression::binary(operator, selector.clone(), value);
         ranges.iter().fold(DataExpression::logical(false), |disjunction, range| {
             disjunction.or(match range {
-                CaseRange::Value(value) => match self.lowering.expression(id, value) {
+                CaseRange::Value(value) => match self.expressions.expression(id, value) {
                     DataExpression::Constant(Value::Logical(true)) => selector.clone(),
                     DataExpression::Constant(Value::Logical(false)) => selector.clone().not(),
                     value => compare(DataOperator::Equal, value),
                 },
                 CaseRange::Range(lower, upper) => {
-                    let lower = lower.as_ref().map(|bound| self.lowering.expression(id, bound));
-                    let upper = upper.as_ref().map(|bound| self.lowering.expression(id, bound));
+                    let lower = lower.as_ref().map(|bound| self.expressions.expression(id, bound));
+                    let upper = upper.as_ref().map(|bound| self.expressions.expression(id, bound));
                     let lower =
                         lower.map_or(DataExpression::logical(true), |bound| compare(DataOperator::GreaterEqual, bound));
                     lower.and(
@@ -228,7 +228,7 @@ impl<'t> Lower<'t> {
     }
 
     /// Returns the target of CYCLE or EXIT.
-    pub(super) fn jump(&mut self, name: Option<Name>, is_cycle: bool, next: CodeNodeId) -> CodeNodeId {
+    pub(super) fn jump_target(&mut self, name: Option<Name>, is_cycle: bool, next: CodeNodeId) -> CodeNodeId {
         let target = self.enclosing.iter().rev().find(|construct| match name {
             Some(name) => construct.name == Some(name),
             None => construct.is_loop,
@@ -236,9 +236,9 @@ impl<'t> Lower<'t> {
         match target {
             Some(construct) => {
                 if is_cycle {
-                    construct.again
+                    construct.cycle_target
                 } else {
-                    construct.after
+                    construct.exit_target
                 }
             }
             None => next,

@@ -3,53 +3,63 @@
 use camfort_semantics::flow::FlowPosition;
 use camfort_syntax::{Expression as Syntax, InputOutput, StatementId};
 
-use super::io::Control;
-use super::unit::Lower;
-use crate::code::{CodeNodeId, InputItem, NodeKind, ReadForm, ReadStatement, variable_of};
+use super::io::ControlList;
+use super::unit::UnitLowerer;
+use crate::code::{CodeNodeId, InputItem, NodeKind, ReadForm, ReadStatement, base_variable};
 use crate::evaluate::{END_OF_FILE, READ_ERROR};
-use crate::expression::{DataExpression, DataOperator, DataType, InternalRead, text};
+use crate::expression::{DataExpression, DataOperator, DataType, InternalRead, expression_text};
 
-impl<'t> Lower<'t> {
+impl<'t> UnitLowerer<'t> {
     /// Lowers a READ from the internal file `unit`.
     pub(super) fn read_internal(
         &mut self,
         (id, position): (StatementId, FlowPosition),
         (transfer, unit): (&'t InputOutput, &'t Syntax),
-        control: &Control<'t>,
+        control: &ControlList<'t>,
         next: CodeNodeId,
     ) -> CodeNodeId {
         let site = self.site(id);
-        let form = self.form(id, control.format);
+        let form = self.read_form(id, control.format);
         if matches!(form, ReadForm::Namelist(..) | ReadForm::UsedNamelist(_)) {
-            let (next, end, error) = self.outcomes(id, control, next);
+            let (next, end, error) = self.read_successors(id, control, next);
             let (unit, items, decimal_comma) = (None, Vec::new(), None);
-            let read = ReadStatement { unit, is_internal: true, form, items, decimal_comma, next, end, error };
-            return self.add(site, NodeKind::Read(Box::new(read)));
+            let read = ReadStatement {
+                unit,
+                is_internal: true,
+                form,
+                items,
+                decimal_comma,
+                next,
+                on_end_of_file: end,
+                on_error: error,
+            };
+            return self.add_node(site, NodeKind::Read(Box::new(read)));
         }
         let has_default_modes = ["decimal", "blank", "pad"].iter().all(|mode| control.get(mode).is_none());
         let Some((read, targets)) = self.scalar_read(id, (transfer, unit), form).filter(|_| has_default_modes) else {
-            let handlers = ["end", "err"].map(|keyword| self.branch(control, keyword)).into_iter().flatten();
-            let branch = |after, label| self.add(site, NodeKind::Branch(DataExpression::Unknown, label, after));
+            let handlers = ["end", "err"].map(|keyword| self.handler_node(control, keyword)).into_iter().flatten();
+            let branch = |after, label| self.add_node(site, NodeKind::Branch(DataExpression::Unknown, label, after));
             let after = handlers.fold(next, branch);
-            return self.forget(id, position, None, after);
+            return self.forget_changed(id, position, None, after);
         };
-        let (mut success, end, error) = self.outcomes(id, control, next);
+        let (mut success, end, error) = self.read_successors(id, control, next);
         for (index, target) in targets.into_iter().enumerate().rev() {
             let item = InternalRead { items: read.items[..=index].to_vec(), is_status: false, ..read.clone() };
-            success = self.add(site, NodeKind::Assign(target, DataExpression::FromText(Box::new(item)), success));
+            success = self.add_node(site, NodeKind::Assign(target, DataExpression::FromText(Box::new(item)), success));
         }
         let status_is = |status: i64| {
             let actual_status = DataExpression::FromText(Box::new(read.clone()));
             DataExpression::binary(DataOperator::Equal, actual_status, DataExpression::integer(status))
         };
-        let failure_node = self.add(site, NodeKind::Fail(String::new()));
-        let [end, error] = [end, error]
-            .map(|handler| handler.map_or(failure_node, |handler_node| self.forget(id, position, None, handler_node)));
+        let failure_node = self.add_node(site, NodeKind::Fail(String::new()));
+        let [end, error] = [end, error].map(|handler| {
+            handler.map_or(failure_node, |handler_node| self.forget_changed(id, position, None, handler_node))
+        });
         if end == error {
-            return self.add(site, NodeKind::Branch(status_is(0), success, failure_node));
+            return self.add_node(site, NodeKind::Branch(status_is(0), success, failure_node));
         }
-        let end_test = self.add(site, NodeKind::Branch(status_is(END_OF_FILE), end, success));
-        self.add(site, NodeKind::Branch(status_is(READ_ERROR), error, end_test))
+        let end_test = self.add_node(site, NodeKind::Branch(status_is(END_OF_FILE), end, success));
+        self.add_node(site, NodeKind::Branch(status_is(READ_ERROR), error, end_test))
     }
 
     /// Lowers a READ of scalars from one string. Returns the expression for its IOSTAT, and its input items. Returns
@@ -63,16 +73,16 @@ impl<'t> Lower<'t> {
         let format = match form {
             ReadForm::List => None,
             ReadForm::Formatted(format) => Some(format),
-            ReadForm::Namelist(..) | ReadForm::UsedNamelist(_) | ReadForm::Other(_) => return None,
+            ReadForm::Namelist(..) | ReadForm::UsedNamelist(_) | ReadForm::Unmodelled(_) => return None,
         };
         let is_scalar = |expression: &Syntax| self.resolved().rank(self.tree(), id, expression) == Some(0);
         if !is_scalar(unit) || !transfer.items.iter().all(is_scalar) {
             return None;
         }
-        let source = self.lowering.expression(id, unit);
-        let input_items: Vec<InputItem> = transfer.items.iter().flat_map(|item| self.items(id, item)).collect();
+        let source = self.expressions.expression(id, unit);
+        let input_items: Vec<InputItem> = transfer.items.iter().flat_map(|item| self.input_items(id, item)).collect();
         let variables: Vec<_> =
-            self.lowering.variables.iter().map(|code_variable| code_variable.variable.clone()).collect();
+            self.expressions.variables.iter().map(|code_variable| code_variable.variable.clone()).collect();
         let (mut items, mut targets) = (Vec::new(), Vec::new());
         for item in input_items {
             let InputItem::Reference(target, data_type) = item else { return None };
@@ -80,11 +90,11 @@ impl<'t> Lower<'t> {
             let is_modelled = !matches!(data_type, DataType::Complex(_) | DataType::Character(None));
             if !is_variable_or_element
                 || !is_modelled
-                || source.mentions(&|variable| Some(variable) == variable_of(&target))
+                || source.mentions(&|variable| Some(variable) == base_variable(&target))
             {
                 return None;
             }
-            items.push((text(&target, &variables, true), data_type));
+            items.push((expression_text(&target, &variables, true), data_type));
             targets.push(target);
         }
         let is_known = !targets.is_empty() && !source.has_unknown();

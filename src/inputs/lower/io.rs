@@ -9,23 +9,23 @@ use camfort_syntax::{
 };
 
 use super::expression::data_type;
-use super::unit::Lower;
+use super::unit::UnitLowerer;
 use crate::code::{
-    CallKind, CodeNodeId, InputItem, NodeKind, Open, Positioning, ReadForm, ReadStatement, UNKNOWN_GROUP,
+    CallKind, CodeNodeId, InputItem, NodeKind, OpenStatement, Positioning, ReadForm, ReadStatement, UNKNOWN_GROUP,
 };
 use crate::evaluate::{END_OF_FILE, READ_ERROR};
 use crate::expression::{DataExpression, DataType, Value};
 
 /// The control list of an I/O statement, by keyword.
-pub(super) struct Control<'t> {
+pub(super) struct ControlList<'t> {
     unit: Option<&'t Syntax>,
     pub(super) format: Option<&'t Syntax>,
-    named: Vec<(&'t str, &'t Syntax)>,
+    specifiers: Vec<(&'t str, &'t Syntax)>,
 }
 
-impl<'t> Control<'t> {
+impl<'t> ControlList<'t> {
     pub(super) fn get(&self, keyword: &str) -> Option<&'t Syntax> {
-        self.named.iter().find(|(name, _)| *name == keyword).map(|(_, value)| *value)
+        self.specifiers.iter().find(|(name, _)| *name == keyword).map(|(_, value)| *value)
     }
 
     fn label(&self, keyword: &str) -> Option<u32> {
@@ -34,18 +34,18 @@ impl<'t> Control<'t> {
 }
 
 /// The input form for a READ whose format is not a constant.
-const UNKNOWN_FORMAT: ReadForm = ReadForm::Other("a format");
+const UNKNOWN_FORMAT: ReadForm = ReadForm::Unmodelled("a format");
 
-impl<'t> Lower<'t> {
-    fn control(&self, transfer: &'t InputOutput) -> Control<'t> {
-        let mut control = Control { unit: None, format: None, named: Vec::new() };
+impl<'t> UnitLowerer<'t> {
+    fn control_list(&self, transfer: &'t InputOutput) -> ControlList<'t> {
+        let mut control = ControlList { unit: None, format: None, specifiers: Vec::new() };
         for (index, item) in transfer.control.iter().enumerate() {
             let Some(value) = &item.value else { continue };
             match item.keyword.map(|keyword| self.text(keyword.name)) {
                 Some("unit") => control.unit = Some(value),
                 Some("fmt" | "nml") => control.format = Some(value),
-                Some(keyword) => control.named.push((keyword, value)),
-                None if !transfer.bracketed && transfer.operation.is_input() => control.format = Some(value),
+                Some(keyword) => control.specifiers.push((keyword, value)),
+                None if !transfer.is_parenthesised && transfer.operation.is_input() => control.format = Some(value),
                 None if index == 0 => control.unit = Some(value),
                 None => control.format = Some(value),
             }
@@ -61,32 +61,32 @@ impl<'t> Lower<'t> {
         transfer: &'t InputOutput,
         next: CodeNodeId,
     ) -> CodeNodeId {
-        let control = self.control(transfer);
+        let control = self.control_list(transfer);
         match transfer.operation {
             IoOperation::Read | IoOperation::Accept => self.read(id, position, transfer, &control, next),
             IoOperation::Open => self.open(id, position, &control, next),
             operation => {
-                let succeeded = self.succeeded(id, &control, next);
-                let after = self.forget(id, position, None, succeeded);
+                let succeeded = self.success_node(id, &control, next);
+                let after = self.forget_changed(id, position, None, succeeded);
                 let positioning = match operation {
                     IoOperation::Rewind => Positioning::Rewind,
                     IoOperation::Close => Positioning::Close,
-                    IoOperation::Backspace => Positioning::Back,
+                    IoOperation::Backspace => Positioning::Backspace,
                     IoOperation::EndFile | IoOperation::Write => Positioning::Unknown,
                     _ => return after,
                 };
                 let Some(unit) = control.unit.filter(|unit| !matches!(unit.kind, ExpressionKind::Star)) else {
                     return after;
                 };
-                if self.is_internal(id, unit) {
+                if self.is_internal_file(id, unit) {
                     return after;
                 }
-                let unit = self.lowering.expression(id, unit);
+                let unit = self.expressions.expression(id, unit);
                 let is_output = matches!(&unit, DataExpression::Constant(Value::Integer(0 | 6)));
                 if positioning == Positioning::Unknown && is_output {
                     return after;
                 }
-                self.add(self.site(id), NodeKind::Position(unit, positioning, after))
+                self.add_node(self.site(id), NodeKind::Position(unit, positioning, after))
             }
         }
     }
@@ -101,9 +101,9 @@ impl<'t> Lower<'t> {
         next: CodeNodeId,
     ) -> CodeNodeId {
         let Some(ExpressionKind::Reference(status)) = status.map(|expression| &expression.kind) else { return next };
-        match self.lowering.reference(id, status) {
+        match self.expressions.reference(id, status) {
             target @ (DataExpression::Variable(_) | DataExpression::Element(..)) => {
-                self.add(self.site(id), NodeKind::Assign(target, DataExpression::integer(value), next))
+                self.add_node(self.site(id), NodeKind::Assign(target, DataExpression::integer(value), next))
             }
             _ => {
                 let symbol = self.resolved().symbol_at(id, status.parts[0].name.name);
@@ -114,38 +114,38 @@ impl<'t> Lower<'t> {
 
     /// Returns the node that follows an I/O statement other than READ. The statement is assumed not to fail, so its
     /// IOSTAT is set to 0.
-    fn succeeded(&mut self, id: StatementId, control: &Control<'t>, next: CodeNodeId) -> CodeNodeId {
+    fn success_node(&mut self, id: StatementId, control: &ControlList<'t>, next: CodeNodeId) -> CodeNodeId {
         self.set_status(id, control.get("iostat"), 0, next)
     }
 
     /// Returns the label in the `err=` or `end=` specifier of an I/O statement.
-    pub(super) fn handler(&self, transfer: &'t InputOutput, keyword: &str) -> Option<u32> {
-        self.control(transfer).label(keyword)
+    pub(super) fn handler_label(&self, transfer: &'t InputOutput, keyword: &str) -> Option<u32> {
+        self.control_list(transfer).label(keyword)
     }
 
     /// Returns the node to which the `err=` or `end=` specifier jumps.
-    pub(super) fn branch(&mut self, control: &Control<'t>, keyword: &str) -> Option<CodeNodeId> {
-        control.label(keyword).map(|label| self.label(label))
+    pub(super) fn handler_node(&mut self, control: &ControlList<'t>, keyword: &str) -> Option<CodeNodeId> {
+        control.label(keyword).map(|label| self.label_node(label))
     }
 
     /// Returns the three successors of a READ: after success, at the end of the file and after an error. The last two
     /// exist only if the program handles those cases.
-    pub(super) fn outcomes(
+    pub(super) fn read_successors(
         &mut self,
         id: StatementId,
-        control: &Control<'t>,
+        control: &ControlList<'t>,
         next: CodeNodeId,
     ) -> (CodeNodeId, Option<CodeNodeId>, Option<CodeNodeId>) {
         let status = control.get("iostat");
         let success = self.set_status(id, status, 0, next);
-        let (end, error) = (self.branch(control, "end"), self.branch(control, "err"));
+        let (end, error) = (self.handler_node(control, "end"), self.handler_node(control, "err"));
         let end = end.or(status.and(Some(next))).map(|end| self.set_status(id, status, END_OF_FILE, end));
         let error = error.or(status.and(Some(next))).map(|error| self.set_status(id, status, READ_ERROR, error));
         (success, end, error)
     }
 
     /// Returns whether a unit is an internal file.
-    fn is_internal(&self, id: StatementId, unit: &Syntax) -> bool {
+    fn is_internal_file(&self, id: StatementId, unit: &Syntax) -> bool {
         let ExpressionKind::Reference(reference) = &unit.kind else { return false };
         let type_ = self.resolved().type_of(self.tree(), id, reference);
         type_.is_some_and(|type_| type_.base == BaseType::Character)
@@ -160,57 +160,68 @@ impl<'t> Lower<'t> {
         id: StatementId,
         position: FlowPosition,
         transfer: &'t InputOutput,
-        control: &Control<'t>,
+        control: &ControlList<'t>,
         next: CodeNodeId,
     ) -> CodeNodeId {
         let site = self.site(id);
-        if let Some(unit) = control.unit.filter(|unit| self.is_internal(id, unit)) {
+        if let Some(unit) = control.unit.filter(|unit| self.is_internal_file(id, unit)) {
             return self.read_internal((id, position), (transfer, unit), control, next);
         }
         let unit = control.unit.filter(|unit| !matches!(unit.kind, ExpressionKind::Star));
-        let unit = unit.map(|unit| self.lowering.expression(id, unit));
+        let unit = unit.map(|unit| self.expressions.expression(id, unit));
         let is_advancing = matches!(self.text_of(control.get("advance")).as_deref(), Some("yes"));
         if control.get("eor").is_some() {
-            return self.add(site, NodeKind::Lost);
+            return self.add_node(site, NodeKind::Unmodelled);
         }
         let has_specifier = |keyword: &str| control.get(keyword).is_some();
-        let form = match self.form(id, control.format) {
-            _ if has_specifier("rec") => ReadForm::Other("direct access"),
-            _ if has_specifier("pos") => ReadForm::Other("stream access"),
-            _ if has_specifier("advance") && !is_advancing => ReadForm::Other("not advancing"),
-            _ if has_specifier("asynchronous") || has_specifier("id") => ReadForm::Other("asynchronous"),
+        let form = match self.read_form(id, control.format) {
+            _ if has_specifier("rec") => ReadForm::Unmodelled("direct access"),
+            _ if has_specifier("pos") => ReadForm::Unmodelled("stream access"),
+            _ if has_specifier("advance") && !is_advancing => ReadForm::Unmodelled("not advancing"),
+            _ if has_specifier("asynchronous") || has_specifier("id") => ReadForm::Unmodelled("asynchronous"),
             form => form,
         };
         let (mut items, mut unknown) = (Vec::new(), Vec::new());
         for item in &transfer.items {
-            let lowered_items = self.items(id, item);
+            let lowered_items = self.input_items(id, item);
             if lowered_items.iter().any(InputItem::has_unknown) {
                 self.add_symbols(id, item, &mut unknown);
             }
             items.extend(lowered_items);
         }
-        let (ok, end, error) = self.outcomes(id, control, next);
+        let (ok, end, error) = self.read_successors(id, control, next);
         let decimal_comma = self.text_of(control.get("decimal")).map(|mode| mode == "comma");
         // The items do not cover variables that are not represented.
         let after = match form {
             UNKNOWN_GROUP => {
-                let ok = self.refer(id, Default::default(), CallKind::Reference, ok);
-                self.forget(id, position, None, ok)
+                let ok = self.add_reference(id, Default::default(), CallKind::Reference, ok);
+                self.forget_changed(id, position, None, ok)
             }
-            ReadForm::Other(_) => self.forget(id, position, None, ok),
+            ReadForm::Unmodelled(_) => self.forget_changed(id, position, None, ok),
             _ => self.forget_symbols(site, unknown, ok),
         };
-        let read = ReadStatement { unit, is_internal: false, form, items, decimal_comma, next: after, end, error };
-        self.add(site, NodeKind::Read(Box::new(read)))
+        let read = ReadStatement {
+            unit,
+            is_internal: false,
+            form,
+            items,
+            decimal_comma,
+            next: after,
+            on_end_of_file: end,
+            on_error: error,
+        };
+        self.add_node(site, NodeKind::Read(Box::new(read)))
     }
 
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other format is unknown")]
-    pub(super) fn form(&mut self, id: StatementId, format: Option<&'t Syntax>) -> ReadForm {
-        let Some(format) = format else { return ReadForm::Other("unformatted") };
+    pub(super) fn read_form(&mut self, id: StatementId, format: Option<&'t Syntax>) -> ReadForm {
+        let Some(format) = format else { return ReadForm::Unmodelled("unformatted") };
         match &format.kind {
             ExpressionKind::Star => ReadForm::List,
             ExpressionKind::Literal(literal) => match literal.kind {
-                LiteralKind::Integer(Some(label)) => self.format_of(label).map_or(UNKNOWN_FORMAT, ReadForm::Formatted),
+                LiteralKind::Integer(Some(label)) => {
+                    self.format_text(label).map_or(UNKNOWN_FORMAT, ReadForm::Formatted)
+                }
                 LiteralKind::Character => self.literal_text(format).map_or(UNKNOWN_FORMAT, ReadForm::Formatted),
                 _ => UNKNOWN_FORMAT,
             },
@@ -220,10 +231,10 @@ impl<'t> Lower<'t> {
                 {
                     let declaration = self.resolved().symbol(symbol);
                     if matches!(declaration.kind, SymbolKind::Namelist) {
-                        return self.namelist(id, name.name);
+                        return self.namelist_form(id, name.name);
                     }
                 }
-                match self.lowering.expression(id, format) {
+                match self.expressions.expression(id, format) {
                     DataExpression::Constant(Value::Character(text)) => {
                         ReadForm::Formatted(String::from_utf8_lossy(&text).into_owned())
                     }
@@ -235,7 +246,7 @@ impl<'t> Lower<'t> {
     }
 
     /// Returns the text of the FORMAT statement with the given label.
-    fn format_of(&self, label: i64) -> Option<String> {
+    fn format_text(&self, label: i64) -> Option<String> {
         let label = u32::try_from(label).ok()?;
         let statements = self.statements().iter().map(|&id| &self.tree().statements[id]);
         let format_text = statements
@@ -261,47 +272,47 @@ impl<'t> Lower<'t> {
 
     /// Lowers one entry of a READ's input list to input items.
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other item is unknown")]
-    pub(super) fn items(&mut self, id: StatementId, item: &'t Syntax) -> Vec<InputItem> {
+    pub(super) fn input_items(&mut self, id: StatementId, item: &'t Syntax) -> Vec<InputItem> {
         match &item.kind {
             ExpressionKind::Reference(reference) => {
-                self.reference_items(id, reference).unwrap_or_else(|| vec![InputItem::Unknown(self.written(item))])
+                self.reference_items(id, reference).unwrap_or_else(|| vec![InputItem::Unknown(self.source_text(item))])
             }
-            ExpressionKind::Parenthesised(inner) => self.items(id, inner),
+            ExpressionKind::Parenthesised(inner) => self.input_items(id, inner),
             ExpressionKind::ImpliedDo(implied) => {
-                let variable = self.lowering.reference(id, &Reference::of_name(implied.variable));
+                let variable = self.expressions.reference(id, &Reference::from_name(implied.variable));
                 let DataExpression::Variable(variable) = variable else {
-                    return vec![InputItem::Unknown(self.written(item))];
+                    return vec![InputItem::Unknown(self.source_text(item))];
                 };
-                let lower = self.lowering.expression(id, &implied.lower);
-                let upper = self.lowering.expression(id, &implied.upper);
+                let lower = self.expressions.expression(id, &implied.lower);
+                let upper = self.expressions.expression(id, &implied.upper);
                 let step = implied
                     .step
                     .as_ref()
-                    .map_or(DataExpression::integer(1), |expression| self.lowering.expression(id, expression));
-                let items = implied.items.iter().map(|item| self.items(id, item)).collect::<Vec<_>>().concat();
+                    .map_or(DataExpression::integer(1), |expression| self.expressions.expression(id, expression));
+                let items = implied.items.iter().map(|item| self.input_items(id, item)).collect::<Vec<_>>().concat();
                 vec![InputItem::Loop { variable, lower, upper, step, items }]
             }
-            _ => vec![InputItem::Unknown(self.written(item))],
+            _ => vec![InputItem::Unknown(self.source_text(item))],
         }
     }
 
     /// Lowers a designator in an input list to input items, or returns `None` if the items are unknown.
     fn reference_items(&mut self, id: StatementId, reference: &'t Reference) -> Option<Vec<InputItem>> {
-        if self.lowering.structure(id, reference).is_some() {
+        if self.expressions.structure_type(id, reference).is_some() {
             let name = reference.as_name();
             let symbol = name.and_then(|name| self.resolved().symbol_at(id, name.name));
             let symbol = symbol.filter(|&symbol| self.resolved().symbol(symbol).shape.is_none())?;
-            let leaves = self.lowering.leaves(symbol)?;
+            let leaves = self.expressions.leaves(symbol)?;
             let mut items = Vec::new();
             for leaf in leaves {
                 let item_type = leaf.type_.and_then(data_type)?;
-                let variable = self.lowering.variable(symbol, &leaf.path, leaf.type_, &leaf.bounds);
+                let variable = self.expressions.variable(symbol, &leaf.path, leaf.type_, &leaf.bounds);
                 items.push(InputItem::Reference(DataExpression::Variable(variable), item_type));
             }
             return Some(items);
         }
         let type_ = self.resolved().type_of(self.tree(), id, reference).and_then(data_type);
-        let designator = self.lowering.reference(id, reference);
+        let designator = self.expressions.reference(id, reference);
         match (designator, type_) {
             (DataExpression::Unknown, _) | (_, None) => None,
             (designator @ DataExpression::Substring(..), Some(_)) => {
@@ -314,41 +325,47 @@ impl<'t> Lower<'t> {
 
     /// Lowers the `FILE=` expression of an OPEN. A concatenation is not evaluated, but keeps its structure so that two
     /// OPENs can be compared.
-    fn name_of_file(&mut self, id: StatementId, name: &'t Syntax) -> DataExpression {
-        let ExpressionKind::Binary(operations) = &name.kind else { return self.lowering.expression(id, name) };
+    fn file_name(&mut self, id: StatementId, name: &'t Syntax) -> DataExpression {
+        let ExpressionKind::Binary(operations) = &name.kind else { return self.expressions.expression(id, name) };
         let is_joined = |(operator, _): &(BinaryOperator, Syntax)| matches!(operator, BinaryOperator::Concatenate);
         if !operations.rest.iter().all(is_joined) {
             return DataExpression::Unknown;
         }
         let parts = std::iter::once(&operations.first).chain(operations.rest.iter().map(|(_, part)| part));
-        DataExpression::Call("//".to_owned(), parts.map(|part| self.lowering.expression(id, part)).collect())
+        DataExpression::Call("//".to_owned(), parts.map(|part| self.expressions.expression(id, part)).collect())
     }
 
     /// Returns the source text of an expression.
-    fn written(&self, expression: &Syntax) -> String {
+    fn source_text(&self, expression: &Syntax) -> String {
         let text = String::from_utf8_lossy(self.tree().source.texts.bytes(expression.span)).into_owned();
         text.split('&').map(str::trim).collect::<Vec<_>>().concat()
     }
 
-    fn open(&mut self, id: StatementId, position: FlowPosition, control: &Control<'t>, next: CodeNodeId) -> CodeNodeId {
-        let after = self.succeeded(id, control, next);
+    fn open(
+        &mut self,
+        id: StatementId,
+        position: FlowPosition,
+        control: &ControlList<'t>,
+        next: CodeNodeId,
+    ) -> CodeNodeId {
+        let after = self.success_node(id, control, next);
         let (mut unit_name, mut new_unit) = (None, None);
         if let Some(Syntax { kind: ExpressionKind::Reference(unit), .. }) = control.get("newunit") {
             unit_name = self.resolved().symbol_at(id, unit.parts[0].name.name);
-            if let DataExpression::Variable(variable) = self.lowering.reference(id, unit) {
+            if let DataExpression::Variable(variable) = self.expressions.reference(id, unit) {
                 new_unit = Some(variable);
             }
         }
-        let after = self.forget(id, position, unit_name, after);
-        let unit = control.unit.map(|unit| self.lowering.expression(id, unit));
+        let after = self.forget_changed(id, position, unit_name, after);
+        let unit = control.unit.map(|unit| self.expressions.expression(id, unit));
         let file = control.get("file").or(control.get("name"));
-        let file_text = file.map(|file| self.written(file));
-        let file = file.map(|file| self.name_of_file(id, file));
+        let file_text = file.map(|file| self.source_text(file));
+        let file = file.map(|file| self.file_name(id, file));
         let has_specifier = |keyword: &str, value: &str| self.text_of(control.get(keyword)).as_deref() == Some(value);
         let is_stream = has_specifier("access", "stream") && !has_specifier("form", "formatted");
         let is_unformatted_or_direct =
             has_specifier("form", "unformatted") || has_specifier("access", "direct") || is_stream;
-        let open = Open {
+        let open = OpenStatement {
             unit,
             new_unit,
             file,
@@ -359,7 +376,7 @@ impl<'t> Lower<'t> {
             is_text: !is_unformatted_or_direct && !has_specifier("position", "append"),
             next: after,
         };
-        self.add(self.site(id), NodeKind::Open(Box::new(open)))
+        self.add_node(self.site(id), NodeKind::Open(Box::new(open)))
     }
 }
 

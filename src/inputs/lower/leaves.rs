@@ -4,7 +4,7 @@ use camfort_semantics::names::{BaseType, Bounds, SymbolId, SymbolKind, SymbolTyp
 use camfort_source::limits;
 use camfort_syntax::{Reference, StatementId};
 
-use super::expression::{Lowering, data_type, shape_bounds};
+use super::expression::{ExpressionLowerer, data_type, shape_bounds};
 use crate::expression::DataExpression;
 
 /// The maximum depth to which structures are split into components.
@@ -28,7 +28,7 @@ pub(super) struct Leaf {
     has_bindings: bool,
 }
 
-impl Lowering<'_> {
+impl ExpressionLowerer<'_> {
     /// Splits a variable or component into its scalars and arrays of intrinsic type, in order, each with its path.
     /// Returns `None` if any component is unknown.
     pub(super) fn leaves(&mut self, symbol: SymbolId) -> Option<Vec<Leaf>> {
@@ -42,7 +42,7 @@ impl Lowering<'_> {
             bounds,
             has_bindings: false,
         };
-        self.components(start, &mut leaves, 0)?;
+        self.add_leaves(start, &mut leaves, 0)?;
         Some(leaves)
     }
 
@@ -55,14 +55,14 @@ impl Lowering<'_> {
         let (tree, resolved) = (self.tree, self.resolved);
         let symbol = resolved.symbol_at(statement, structure.parts[0].name.name)?;
         let is_scalar_variable = matches!(resolved.symbol(symbol).kind, SymbolKind::Variable)
-            && resolved.shapes(tree, statement, structure).iter().all(Option::is_none)
+            && resolved.part_shapes(tree, statement, structure).iter().all(Option::is_none)
             && !resolved.has_pointer_component(tree, statement, structure);
         let (path, type_) = (
             self.component_path(structure).filter(|_| is_scalar_variable)?,
             resolved.type_of(tree, statement, structure),
         );
         let mut leaves = Vec::new();
-        self.components(Leaf { path, type_, ..Leaf::default() }, &mut leaves, 0)?;
+        self.add_leaves(Leaf { path, type_, ..Leaf::default() }, &mut leaves, 0)?;
         if limits::exceeds!(leaves.len(), MAX_COPIED) || leaves.iter().any(|leaf| leaf.has_bindings) {
             return None;
         }
@@ -76,18 +76,18 @@ impl Lowering<'_> {
         reference.parts.iter().all(|part| part.lists.is_empty() && part.image.is_none()).then(|| names.collect())
     }
 
-    fn components(&self, parent: Leaf, leaves: &mut Vec<Leaf>, depth: usize) -> Option<()> {
+    fn add_leaves(&self, parent: Leaf, leaves: &mut Vec<Leaf>, depth: usize) -> Option<()> {
         let Some(BaseType::Derived(id)) = parent.type_.map(|type_| type_.base) else {
             data_type(parent.type_?)?;
             leaves.push(parent);
             return (!limits::exceeds!(leaves.len(), MAX_LEAVES)).then_some(());
         };
         let table = self.resolved.derived_type(id)?;
-        if limits::reached!(MAX_DEPTH, depth >= MAX_DEPTH) || table.parent.is_some() || table.is_open {
+        if limits::reached!(MAX_DEPTH, depth >= MAX_DEPTH) || table.parent.is_some() || table.is_incomplete {
             return None;
         }
         for component in &table.components {
-            if component.properties.pointer || component.properties.allocatable || component.is_procedure {
+            if component.attributes.pointer || component.attributes.allocatable || component.is_procedure {
                 return None;
             }
             let component_bounds: Vec<Bounds> =
@@ -102,7 +102,7 @@ impl Lowering<'_> {
                 has_bindings: parent.has_bindings || !table.bindings.is_empty(),
                 bounds: parent.bounds.iter().copied().chain(component_bounds).collect(),
             };
-            self.components(leaf, leaves, depth + 1)?;
+            self.add_leaves(leaf, leaves, depth + 1)?;
         }
         Some(())
     }

@@ -2,10 +2,10 @@
 
 use camfort_syntax::{BinaryOperator, ExpressionKind, Operations, StatementId};
 
-use super::expression::Lowering;
+use super::expression::ExpressionLowerer;
 use crate::expression::{CONCATENATE, DataExpression, DataOperator, DataType, Value};
 
-impl Lowering<'_> {
+impl ExpressionLowerer<'_> {
     /// Lowers a chain of binary operations of equal precedence, such as `a + b - c`.
     pub(super) fn operations(&mut self, statement: StatementId, operations: &Operations) -> DataExpression {
         let is_power = matches!(operations.rest[0].0, BinaryOperator::Power);

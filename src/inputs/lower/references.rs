@@ -5,16 +5,16 @@ use camfort_semantics::procedures::ProcedureLocation;
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{Reference, StatementId};
 
-use super::unit::{Lower, unit_scope};
+use super::unit::{UnitLowerer, unit_scope};
 use crate::code::{CallKind, Callee, CalleeKey, CodeNodeId, Invocation, NodeKind, Presence};
 
 /// A procedure, and the way in which a statement refers to it.
 pub(super) type ProcedureUse = (Callee, CallKind);
 
-impl<'t> Lower<'t> {
+impl<'t> UnitLowerer<'t> {
     /// Adds a node before `next` for each procedure that a statement refers to. The call that `principal_call` finds is
     /// excluded.
-    pub(super) fn referenced(&mut self, id: StatementId, mut next: CodeNodeId) -> CodeNodeId {
+    pub(super) fn add_referenced_procedures(&mut self, id: StatementId, mut next: CodeNodeId) -> CodeNodeId {
         let (tree, resolved, calls) = (self.tree(), self.resolved(), self.calls);
         let symbol = |reference: &Reference| resolved.symbol_at(id, reference.parts[0].name.name);
         let principal = self.principal_call(id);
@@ -28,16 +28,16 @@ impl<'t> Lower<'t> {
                 next = self.forget_symbols(self.site(id), argument_symbols.clone(), next);
             }
             for (callee, kind) in targets {
-                next = self.refer(id, callee, kind.not_inlined(), next);
-                self.forgotten.push((next, argument_symbols.clone()));
+                next = self.add_reference(id, callee, kind.not_inlined(), next);
+                self.forgotten_symbols.push((next, argument_symbols.clone()));
             }
         }
         walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
             if access != Access::Called
                 && reference.as_name().is_some()
-                && let Some(location) = symbol(reference).and_then(|symbol| calls.named(symbol))
+                && let Some(location) = symbol(reference).and_then(|symbol| calls.named_procedure(symbol))
             {
-                next = self.refer(id, self.callee(&location), CallKind::Passed, next);
+                next = self.add_reference(id, self.callee(&location), CallKind::Passed, next);
             }
         });
         next
@@ -48,10 +48,12 @@ impl<'t> Lower<'t> {
         if matches!(call.resolution, CallResolution::Library(_) | CallResolution::Intrinsic) {
             return Vec::new();
         }
-        if let Some(name) = call.external.filter(|_| !matches!(call.known(), Some(ProcedureLocation::Here(_)))) {
+        if let Some(name) =
+            call.external.filter(|_| !matches!(call.known_callee(), Some(ProcedureLocation::ThisFile(_))))
+        {
             // The main program determines which of several external procedures is meant.
             return vec![match self.tree().names.get(name).and_then(|name| self.entries.get(&name)) {
-                Some(&unit) => (self.callee(&ProcedureLocation::Here(unit)), CallKind::Reference),
+                Some(&unit) => (self.callee(&ProcedureLocation::ThisFile(unit)), CallKind::Reference),
                 None => (Callee::external(name), CallKind::Call),
             }];
         }
@@ -66,27 +68,33 @@ impl<'t> Lower<'t> {
     }
 
     /// Adds a node for a procedure that is not inlined.
-    pub(super) fn refer(&mut self, id: StatementId, callee: Callee, kind: CallKind, next: CodeNodeId) -> CodeNodeId {
+    pub(super) fn add_reference(
+        &mut self,
+        id: StatementId,
+        callee: Callee,
+        kind: CallKind,
+        next: CodeNodeId,
+    ) -> CodeNodeId {
         let call = Invocation {
             callee,
-            written: String::new(),
+            written_name: String::new(),
             arguments: Vec::new(),
             presence: (Vec::new(), Presence::Unknown),
             keywords: Vec::new(),
-            changes: Vec::new(),
-            parts: Vec::new(),
+            changed_variables: Vec::new(),
+            partly_passed_variables: Vec::new(),
             result: None,
             message: String::new(),
             may_be_library: false,
             kind,
             next,
         };
-        self.add(self.site(id), NodeKind::Call(Box::new(call)))
+        self.add_node(self.site(id), NodeKind::Call(Box::new(call)))
     }
 
     fn callee(&self, location: &ProcedureLocation<'_>) -> Callee {
         match location {
-            ProcedureLocation::Here(unit) => Callee {
+            ProcedureLocation::ThisFile(unit) => Callee {
                 file: self.path.clone(),
                 module: None,
                 key: CalleeKey::Scope(unit_scope(self.procedures, *unit)),

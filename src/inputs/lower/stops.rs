@@ -3,31 +3,33 @@
 use camfort_semantics::procedures::{StopReport, is_error_message, literal_text, opening_message};
 use camfort_syntax::{Expression as Syntax, StatementId, StatementKind};
 
-use super::unit::Lower;
+use super::unit::UnitLowerer;
 use crate::code::{CodeNodeId, NodeKind, successors};
 use crate::expression::{DataExpression, DataOperator, Value};
 
-impl Lower<'_> {
+impl UnitLowerer<'_> {
     /// Lowers STOP, ERROR STOP or a call of EXIT.
     pub(super) fn stop(&mut self, id: StatementId, is_error: bool, code: Option<&Syntax>) -> CodeNodeId {
         let site = self.site(id);
         let text = code.and_then(|code| self.literal_text(code));
         if let (Some(text), false) = (&text, is_error) {
-            let node = self.add(site, NodeKind::Fail(text.clone()));
-            self.text_stops.push(node);
+            let node = self.add_node(site, NodeKind::Fail(text.clone()));
+            self.message_stops.push(node);
             return node;
         }
-        let value = code.map(|code| self.lowering.expression(id, code));
+        let value = code.map(|code| self.expressions.expression(id, code));
         match value {
-            _ if is_error => self.add(site, NodeKind::Fail(text.unwrap_or_default())),
+            _ if is_error => self.add_node(site, NodeKind::Fail(text.unwrap_or_default())),
             None => self.bare_stop(id),
-            Some(DataExpression::Constant(Value::Integer(0))) => self.add(site, NodeKind::Stop),
-            Some(DataExpression::Constant(Value::Integer(code))) => self.add(site, NodeKind::Fail(code.to_string())),
+            Some(DataExpression::Constant(Value::Integer(0))) => self.add_node(site, NodeKind::Stop),
+            Some(DataExpression::Constant(Value::Integer(code))) => {
+                self.add_node(site, NodeKind::Fail(code.to_string()))
+            }
             Some(code) => {
-                let failure_node = self.add(site, NodeKind::Fail(String::new()));
-                let ends = self.add(site, NodeKind::Stop);
+                let failure_node = self.add_node(site, NodeKind::Fail(String::new()));
+                let ends = self.add_node(site, NodeKind::Stop);
                 let condition = DataExpression::binary(DataOperator::NotEqual, code, DataExpression::integer(0));
-                self.add(site, NodeKind::Branch(condition, failure_node, ends))
+                self.add_node(site, NodeKind::Branch(condition, failure_node, ends))
             }
         }
     }
@@ -35,13 +37,13 @@ impl Lower<'_> {
     /// Lowers a STOP without a stop code. The STOP is a failure if it ends the `ERR=` branch of a READ. It is also a
     /// failure if it follows an error message and is either conditional or in a subprogram.
     fn bare_stop(&mut self, stop: StatementId) -> CodeNodeId {
-        let report = StopReport::new(self.tree(), self.own, stop);
+        let report = StopReport::new(self.tree(), self.statements, stop);
         let is_logical_if = matches!(self.tree().statements[stop].kind, StatementKind::If { .. });
         if report.is_failure() || !is_logical_if && self.is_error_handler(report.start) {
-            return self.add(self.site(stop), NodeKind::Fail(report.message));
+            return self.add_node(self.site(stop), NodeKind::Fail(report.message));
         }
-        let node = self.add(self.site(stop), NodeKind::Stop);
-        if report.start < self.index(stop) && report.may_be_failure() {
+        let node = self.add_node(self.site(stop), NodeKind::Stop);
+        if report.start < self.statement_index(stop) && report.may_be_failure() {
             self.unclear_stops.push(node);
         }
         node
@@ -50,12 +52,12 @@ impl Lower<'_> {
     /// Returns whether the statement with this index is the target of a READ's ERR=, but not of END=, and cannot be
     /// reached by falling through from the previous statement.
     fn is_error_handler(&self, index: usize) -> bool {
-        let statement = |position: usize| &self.tree().statements[self.own[position]];
+        let statement = |position: usize| &self.tree().statements[self.statements[position]];
         let Some(label) = statement(index).label else { return false };
         let is_named = |keyword: &str| {
-            (0..self.own.len()).any(|position| match statement(position).kind.executed() {
+            (0..self.statements.len()).any(|position| match statement(position).kind.executed_statement() {
                 StatementKind::InputOutput(read) if read.operation.is_input() => {
-                    self.handler(read, keyword) == Some(label)
+                    self.handler_label(read, keyword) == Some(label)
                 }
                 _ => false,
             })
@@ -71,21 +73,21 @@ impl Lower<'_> {
 
     /// Records the message that is printed at the start of one side of a branch. That side consists of the statements
     /// from index `from` up to index `to`.
-    pub(super) fn note_message(&mut self, branch: CodeNodeId, side: bool, from: usize, to: usize) {
-        let message = opening_message(self.tree(), self.own.get(from..to).unwrap_or_default());
+    pub(super) fn record_message(&mut self, branch: CodeNodeId, side: bool, from: usize, to: usize) {
+        let message = opening_message(self.tree(), self.statements.get(from..to).unwrap_or_default());
         if !message.is_empty() {
             self.messages.insert((branch, side), message);
         }
     }
 
     /// Treats a STOP that is the last statement of a main program, outside any construct, as the program's normal end.
-    pub(super) fn last_stop(&mut self) {
+    pub(super) fn mark_final_stop_normal(&mut self) {
         let tree = self.tree();
         let is_last = |id: &&StatementId| !matches!(tree.statements[**id].kind, StatementKind::End { .. });
-        let Some(&last) = self.own.iter().rev().find(is_last).filter(|_| self.is_main()) else { return };
+        let Some(&last) = self.statements.iter().rev().find(is_last).filter(|_| self.is_main()) else { return };
         if tree.construct_of[last].is_none() && matches!(tree.statements[last].kind, StatementKind::Stop { .. }) {
             let site = self.site(last);
-            for &node in &self.text_stops {
+            for &node in &self.message_stops {
                 if self.nodes[node].site == site {
                     self.nodes[node].kind = NodeKind::Stop;
                 }
@@ -95,7 +97,7 @@ impl Lower<'_> {
 
     /// Treats the last STOP with a message as the program's normal end, if no other normal end is reachable. A
     /// subprogram that always stops with an error message has no normal end.
-    pub(super) fn normal_stop(&mut self) {
+    pub(super) fn ensure_normal_stop(&mut self) {
         let mut is_reachable = vec![false; self.nodes.len()];
         let mut pending = vec![self.entry];
         let mut ends = false;
@@ -107,7 +109,7 @@ impl Lower<'_> {
             pending.extend(successors(&self.nodes[node].kind));
         }
         let last = self
-            .text_stops
+            .message_stops
             .iter()
             .copied()
             .filter(|&node| is_reachable[node])

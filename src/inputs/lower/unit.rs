@@ -18,7 +18,7 @@ use camfort_syntax::{
 use rustc_hash::FxHashMap;
 
 use super::blocks::CommonBlocks;
-use super::expression::Lowering;
+use super::expression::ExpressionLowerer;
 use crate::code::{CodeLine, CodeNode, CodeNodeId, CodeVariable, FileCode, NodeKind, Owner, ProcedureCode};
 use crate::expression::{DataExpression, DataOperator};
 
@@ -30,25 +30,27 @@ pub(crate) fn lower_file(view: &FileView<'_>, program: &ProgramCalls, failures: 
     let path = view.path().display().to_string();
     let paths = tree.source.texts.all().iter().map(|text| text.path.display().to_string()).collect::<Vec<_>>();
     let paths: Arc<[String]> = paths.into();
-    let known_procedures = KnownProcedures { changes_nothing: &|_| false, arguments: &|_| None };
-    let entries = entries(tree);
-    let mut code = FileCode { path: path.clone(), separate: separate(tree), ..FileCode::default() };
+    let known_procedures = KnownProcedures { changes_nothing: &|_| false, argument_effects: &|_| None };
+    let entries = units_by_entry(tree);
+    let mut code =
+        FileCode { path: path.clone(), separate_procedures: separate_procedures(tree), ..FileCode::default() };
     for (unit, program_unit) in tree.units.iter_enumerated() {
         if matches!(program_unit.kind, UnitKind::MainProgram | UnitKind::Subroutine | UnitKind::Function) {
-            let effects = calls.procedures.effects_knowing(unit, &known_procedures);
-            let mut lower = Lower::new(&calls, (&initial, &blocks, &entries), failures, unit, effects, view);
-            lower.body();
-            code.procedures.push(lower.procedure(unit, &path, Arc::clone(&paths)));
+            let effects = calls.procedures.effects_with_known_callees(unit, &known_procedures);
+            let mut lower = UnitLowerer::new(&calls, (&initial, &blocks, &entries), failures, unit, effects, view);
+            lower.lower_body();
+            code.procedures.push(lower.into_procedure(unit, &path, Arc::clone(&paths)));
         } else if program_unit.kind == UnitKind::Module {
-            let lower = Lower::new(&calls, (&initial, &blocks, &entries), failures, unit, Effects::default(), view);
-            code.modules.insert(tree.unit_path(unit), lower.module());
+            let lower =
+                UnitLowerer::new(&calls, (&initial, &blocks, &entries), failures, unit, Effects::default(), view);
+            code.modules.insert(tree.unit_path(unit), lower.into_module());
         }
     }
     code
 }
 
 /// Returns the program unit that contains each ENTRY statement of a file, keyed by the entry's name.
-fn entries(tree: &Tree) -> FxHashMap<Name, UnitId> {
+fn units_by_entry(tree: &Tree) -> FxHashMap<Name, UnitId> {
     let mut units_by_entry = FxHashMap::default();
     for (id, statement) in tree.statements.iter_enumerated() {
         if let (StatementKind::Entry { name, .. }, Some(unit)) = (&statement.kind, tree.unit_of[id]) {
@@ -65,7 +67,7 @@ pub(super) fn unit_scope(procedures: &FileProcedures<'_>, unit: UnitId) -> Scope
 }
 
 /// Returns the separate module procedures of a file, which interface bodies declare with the MODULE prefix.
-fn separate(tree: &Tree) -> Vec<(String, String)> {
+fn separate_procedures(tree: &Tree) -> Vec<(String, String)> {
     let text = |name| tree.names.text(name).to_owned();
     let separate = |(id, unit): (UnitId, &Unit)| {
         let body = tree.subprogram(id).filter(|body| body.prefixes.contains(&Prefix::Module))?;
@@ -76,39 +78,39 @@ fn separate(tree: &Tree) -> Vec<(String, String)> {
 }
 
 /// A construct that CYCLE and EXIT may name.
-pub(super) struct Enclosing {
+pub(super) struct EnclosingConstruct {
     pub(super) name: Option<Name>,
     pub(super) is_loop: bool,
-    pub(super) again: CodeNodeId,
-    pub(super) after: CodeNodeId,
+    pub(super) cycle_target: CodeNodeId,
+    pub(super) exit_target: CodeNodeId,
 }
 
 /// The data that the units of a file share: initial values, COMMON blocks and ENTRY statements.
-type OfFile<'t> = (&'t InitialValues<'t>, &'t CommonBlocks, &'t FxHashMap<Name, UnitId>);
+type SharedFileData<'t> = (&'t InitialValues<'t>, &'t CommonBlocks, &'t FxHashMap<Name, UnitId>);
 
 /// The state for lowering one program unit.
-pub(super) struct Lower<'t> {
+pub(super) struct UnitLowerer<'t> {
     /// The state for lowering the unit's expressions and variables.
-    pub lowering: Lowering<'t>,
+    pub expressions: ExpressionLowerer<'t>,
     /// The nodes that have been built so far.
     pub nodes: Vec<CodeNode>,
     pub(super) procedures: &'t FileProcedures<'t>,
     pub(super) failures: &'t FailureOptions,
     effects: Effects,
-    pub(super) own: &'t [StatementId],
+    pub(super) statements: &'t [StatementId],
     pub(super) path: String,
     pub(super) calls: &'t FileCalls<'t>,
     labels: FxHashMap<u32, CodeNodeId>,
-    pub(super) enclosing: Vec<Enclosing>,
+    pub(super) enclosing: Vec<EnclosingConstruct>,
     /// The symbols whose values each node makes unknown. They are resolved to variables at the end, because some of the
     /// variables do not exist yet.
-    pub(super) forgotten: Vec<(CodeNodeId, Vec<SymbolId>)>,
+    pub(super) forgotten_symbols: Vec<(CodeNodeId, Vec<SymbolId>)>,
     /// The symbols that each call passes whole, as in `call f(a)` but not `call f(a(i))`.
-    pub(super) wholes: FxHashMap<CodeNodeId, Vec<SymbolId>>,
+    pub(super) whole_arguments: FxHashMap<CodeNodeId, Vec<SymbolId>>,
     /// The program unit that contains each ENTRY statement of the file, keyed by the entry's name.
     pub(super) entries: &'t FxHashMap<Name, UnitId>,
     /// The nodes of STOP statements that have a message.
-    pub(super) text_stops: Vec<CodeNodeId>,
+    pub(super) message_stops: Vec<CodeNodeId>,
     /// The nodes of STOPs that may or may not be failures.
     pub(super) unclear_stops: Vec<CodeNodeId>,
     /// The message that is printed on one side of a branch, keyed by the branch's node and the side (true or false).
@@ -117,10 +119,10 @@ pub(super) struct Lower<'t> {
     pub(super) depth: usize,
 }
 
-impl<'t> Lower<'t> {
+impl<'t> UnitLowerer<'t> {
     fn new(
         calls: &'t FileCalls<'t>,
-        (initial, blocks, entries): OfFile<'t>,
+        (initial, blocks, entries): SharedFileData<'t>,
         failures: &'t FailureOptions,
         unit: UnitId,
         effects: Effects,
@@ -140,23 +142,23 @@ impl<'t> Lower<'t> {
                 }
             }
         }
-        let mut lowering = Lowering::new(tree, resolved, scope, dummies, (initial, blocks.of_unit(unit)));
-        own_statements.iter().for_each(|&id| lowering.note_statement(id));
-        Lower {
-            lowering,
+        let mut lowering = ExpressionLowerer::new(tree, resolved, scope, dummies, (initial, blocks.for_unit(unit)));
+        own_statements.iter().for_each(|&id| lowering.record_statement(id));
+        UnitLowerer {
+            expressions: lowering,
             nodes: Vec::new(),
             procedures,
             failures,
             effects,
-            own: own_statements,
+            statements: own_statements,
             path: view.path().display().to_string(),
             calls,
             labels: FxHashMap::default(),
             enclosing: Vec::new(),
-            forgotten: Vec::new(),
-            wholes: FxHashMap::default(),
+            forgotten_symbols: Vec::new(),
+            whole_arguments: FxHashMap::default(),
             entries,
-            text_stops: Vec::new(),
+            message_stops: Vec::new(),
             unclear_stops: Vec::new(),
             messages: FxHashMap::default(),
             entry: 0,
@@ -166,12 +168,12 @@ impl<'t> Lower<'t> {
 
     /// Returns the syntax tree.
     pub(super) fn tree(&self) -> &'t Tree {
-        self.lowering.tree
+        self.expressions.tree
     }
 
     /// Returns the resolved names.
     pub(super) fn resolved(&self) -> &'t Resolved {
-        self.lowering.resolved
+        self.expressions.resolved
     }
 
     /// Returns the text of a name.
@@ -181,10 +183,10 @@ impl<'t> Lower<'t> {
 
     /// Returns the statements of the program unit, without those of contained procedures.
     pub(super) fn statements(&self) -> &'t [StatementId] {
-        self.own
+        self.statements
     }
 
-    pub(super) fn add(&mut self, site: CodeLine, kind: NodeKind) -> CodeNodeId {
+    pub(super) fn add_node(&mut self, site: CodeLine, kind: NodeKind) -> CodeNodeId {
         self.nodes.push(CodeNode { site, kind });
         self.nodes.len() - 1
     }
@@ -196,33 +198,34 @@ impl<'t> Lower<'t> {
         CodeLine { file, line: texts.locate(span).1.line }
     }
 
-    fn body(&mut self) {
-        let end = self.own.last().map_or(CodeLine::default(), |&last| self.site(last));
-        let is_main = self.lowering.dummies.is_empty() && self.is_main();
-        let finish = self.add(end, if is_main { NodeKind::Stop } else { NodeKind::Return });
-        let first = self.sequence(0, self.own.len(), finish);
+    fn lower_body(&mut self) {
+        let end = self.statements.last().map_or(CodeLine::default(), |&last| self.site(last));
+        let is_main = self.expressions.dummies.is_empty() && self.is_main();
+        let finish = self.add_node(end, if is_main { NodeKind::Stop } else { NodeKind::Return });
+        let first = self.sequence(0, self.statements.len(), finish);
         // The components of an INTENT(OUT) argument are reset to their default values (8.5.10).
         let is_reset = |symbol: &SymbolId| {
             let declaration = self.resolved().symbol(*symbol);
             declaration.intent == Some(Intent::Out) && declaration.type_.is_some_and(|type_| type_.derived().is_some())
         };
-        self.entry = self.forget_symbols(end, self.lowering.dummies.keys().copied().filter(is_reset).collect(), first);
-        if !self.failures.stop_text {
-            self.last_stop();
-            self.normal_stop();
+        self.entry =
+            self.forget_symbols(end, self.expressions.dummies.keys().copied().filter(is_reset).collect(), first);
+        if !self.failures.is_stop_message_failure {
+            self.mark_final_stop_normal();
+            self.ensure_normal_stop();
         }
-        for (node, symbols) in std::mem::take(&mut self.forgotten) {
-            let whole_arguments = self.wholes.remove(&node).unwrap_or_default();
+        for (node, symbols) in std::mem::take(&mut self.forgotten_symbols) {
+            let whole_arguments = self.whole_arguments.remove(&node).unwrap_or_default();
             for symbol in symbols {
-                self.lowering.represent(symbol);
-                let variables = self.lowering.variables_of(symbol);
+                self.expressions.create_variables(symbol);
+                let variables = self.expressions.variables_of(symbol);
                 match &mut self.nodes[node].kind {
                     NodeKind::Forget(forgotten_variables, _) => forgotten_variables.extend(variables),
                     NodeKind::Call(call) => {
                         if !whole_arguments.contains(&symbol) {
-                            call.parts.extend(variables.iter().copied());
+                            call.partly_passed_variables.extend(variables.iter().copied());
                         }
-                        call.changes.extend(variables);
+                        call.changed_variables.extend(variables);
                     }
                     _ => {}
                 }
@@ -231,17 +234,17 @@ impl<'t> Lower<'t> {
     }
 
     pub(super) fn is_main(&self) -> bool {
-        let unit = self.own.last().and_then(|&last| self.tree().unit_of[last]);
+        let unit = self.statements.last().and_then(|&last| self.tree().unit_of[last]);
         unit.is_some_and(|unit| self.tree().units[unit].kind == UnitKind::MainProgram)
     }
 
     /// Clears `is_shared` for the saved local variables that nothing outside the unit can change: the variables of a
     /// main program, and the variables that the unit never changes.
-    fn keep_local(&mut self, unit: UnitId) {
+    fn unshare_saved_locals(&mut self, unit: UnitId) {
         let is_main = self.tree().units[unit].kind == UnitKind::MainProgram;
-        let may_change = !is_main && self.procedures.has_internal(unit);
-        for (variable, &symbol) in self.lowering.variables.iter_mut().zip(&self.lowering.roots) {
-            let is_local = variable.owner == Owner::Unit(self.lowering.scope);
+        let may_change = !is_main && self.procedures.has_internal_procedures(unit);
+        for (variable, &symbol) in self.expressions.variables.iter_mut().zip(&self.expressions.root_symbols) {
+            let is_local = variable.owner == Owner::Unit(self.expressions.scope);
             let is_changed = || self.effects.changes.iter().any(|&(changed, _)| changed == symbol);
             if variable.is_shared && is_local && !may_change && (is_main || !is_changed()) {
                 variable.is_shared = false;
@@ -249,11 +252,11 @@ impl<'t> Lower<'t> {
         }
     }
 
-    fn procedure(mut self, unit: UnitId, path: &str, paths: Arc<[String]>) -> ProcedureCode {
+    fn into_procedure(mut self, unit: UnitId, path: &str, paths: Arc<[String]>) -> ProcedureCode {
         // Callers cannot track changes through a pointer either.
-        let targets = self.lowering.dummies.keys().copied().filter(|&dummy| self.resolved().symbol(dummy).is_target);
-        targets.collect::<Vec<_>>().into_iter().for_each(|dummy| self.lowering.represent(dummy));
-        self.keep_local(unit);
+        let targets = self.expressions.dummies.keys().copied().filter(|&dummy| self.resolved().symbol(dummy).is_target);
+        targets.collect::<Vec<_>>().into_iter().for_each(|dummy| self.expressions.create_variables(dummy));
+        self.unshare_saved_locals(unit);
         let tree = self.tree();
         let subprogram = self.procedures.subprogram(unit);
         let module = tree.units[unit].parent.and_then(|host| Some(self.text(tree.module_name(host)?).to_owned()));
@@ -262,49 +265,55 @@ impl<'t> Lower<'t> {
             _ => None,
         };
         let result = self.procedures.function(unit).and_then(|function| {
-            let symbol =
-                self.resolved().symbol_at(*self.own.last()?, function.suffix.result.unwrap_or(function.name).name)?;
+            let symbol = self
+                .resolved()
+                .symbol_at(*self.statements.last()?, function.suffix.result.unwrap_or(function.name).name)?;
             let is_scalar =
                 |variable: &CodeVariable| variable.variable.bounds.is_empty() && variable.variable.data_type.is_some();
-            self.lowering
+            self.expressions
                 .variables_of(symbol)
                 .into_iter()
-                .find(|variable| is_scalar(&self.lowering.variables[variable.index()]))
+                .find(|variable| is_scalar(&self.expressions.variables[variable.index()]))
         });
         ProcedureCode {
             result,
             name: subprogram.map_or(String::new(), |subprogram| self.text(subprogram.name.name).to_owned()),
             module,
-            scope: self.lowering.scope,
+            scope: self.expressions.scope,
             is_main: tree.units[unit].kind == UnitKind::MainProgram,
             is_external: tree.units[unit].parent.is_none(),
             path: path.to_owned(),
             paths,
-            variables: self.lowering.variables,
-            dummies: subprogram.map_or(0, |subprogram| subprogram.dummies.len()),
-            entries: self.own.iter().filter_map(entry).collect(),
-            blocks: self.lowering.blocks.iter().map(|block| (block.name.clone(), block.layout.clone())).collect(),
+            variables: self.expressions.variables,
+            dummy_count: subprogram.map_or(0, |subprogram| subprogram.dummies.len()),
+            entries: self.statements.iter().filter_map(entry).collect(),
+            common_blocks: self
+                .expressions
+                .common_blocks
+                .iter()
+                .map(|block| (block.name.clone(), block.layout.clone()))
+                .collect(),
             messages: self.messages,
             unclear_stops: self.unclear_stops,
-            has_doubtful_bounds: self.lowering.has_doubtful_bounds,
+            has_doubtful_bounds: self.expressions.has_doubtful_bounds,
             nodes: self.nodes,
             entry: self.entry,
         }
     }
 
     /// Returns the node for a label.
-    pub(super) fn label(&mut self, label: u32) -> CodeNodeId {
+    pub(super) fn label_node(&mut self, label: u32) -> CodeNodeId {
         if let Some(&node) = self.labels.get(&label) {
             return node;
         }
-        let node = self.add(CodeLine::default(), NodeKind::Lost);
+        let node = self.add_node(CodeLine::default(), NodeKind::Unmodelled);
         self.labels.insert(label, node);
         node
     }
 
     pub(super) fn define_label(&mut self, id: StatementId, node: CodeNodeId) -> CodeNodeId {
         let Some(label) = self.tree().statements[id].label else { return node };
-        let label_node = self.label(label);
+        let label_node = self.label_node(label);
         self.nodes[label_node] = CodeNode { site: self.site(id), kind: NodeKind::Pass(node) };
         label_node
     }
@@ -314,27 +323,30 @@ impl<'t> Lower<'t> {
         let mut elements = Vec::new();
         let mut index = from;
         while index < to {
-            let id = self.own[index];
+            let id = self.statements[index];
             let construct = self.tree().construct_of[id].map(|construct_id| &self.tree().constructs[construct_id]);
-            let opened = self.opened(id, construct);
-            let end = opened.map_or(index + 1, |construct| self.index(construct.last) + 1).clamp(index + 1, to);
+            let opened = self.opened_construct(id, construct);
+            let end =
+                opened.map_or(index + 1, |construct| self.statement_index(construct.last) + 1).clamp(index + 1, to);
             elements.push((index, end, opened));
             index = end;
         }
         let mut next = next;
         for (start, end, opened) in elements.into_iter().rev() {
-            let id = self.own[start];
+            let id = self.statements[start];
             let node = match opened {
                 Some(construct) => self.construct(construct, start, end, next),
                 None => self.statement(id, FlowPosition::new(start), &self.tree().statements[id], next),
             };
             let node = match opened {
-                Some(construct) => construct.headers.iter().fold(node, |node, &header| self.referenced(header, node)),
-                None => self.referenced(id, node),
+                Some(construct) => {
+                    construct.headers.iter().fold(node, |node, &header| self.add_referenced_procedures(header, node))
+                }
+                None => self.add_referenced_procedures(id, node),
             };
             next = self.define_label(id, node);
             if self.follows_missing_include(start) {
-                next = self.add(self.site(id), NodeKind::Lost);
+                next = self.add_node(self.site(id), NodeKind::Unmodelled);
             }
         }
         next
@@ -344,25 +356,27 @@ impl<'t> Lower<'t> {
     /// include file.
     fn follows_missing_include(&self, index: usize) -> bool {
         let (statements, source) = (&self.tree().statements, &self.tree().source);
-        let Some(previous) = index.checked_sub(1).map(|before| &statements[self.own[before]]) else { return false };
-        let gap = previous.span.end..statements[self.own[index]].span.start;
+        let Some(previous) = index.checked_sub(1).map(|before| &statements[self.statements[before]]) else {
+            return false;
+        };
+        let gap = previous.span.end..statements[self.statements[index]].span.start;
         source.missing_includes.iter().any(|(span, _)| gap.contains(&span.start))
             && source.texts.index_at(previous.span.start) == source.texts.index_at(gap.end)
             && !matches!(previous.kind, declarative!())
     }
 
     /// Returns the outermost construct that a statement opens.
-    fn opened(&self, id: StatementId, innermost: Option<&'t Construct>) -> Option<&'t Construct> {
+    fn opened_construct(&self, id: StatementId, innermost: Option<&'t Construct>) -> Option<&'t Construct> {
         innermost.filter(|construct| construct.headers.first() == Some(&id))
     }
 
     /// Returns a statement's index among the unit's own statements.
-    pub(super) fn index(&self, id: StatementId) -> usize {
-        self.own.partition_point(|&statement| statement < id)
+    pub(super) fn statement_index(&self, id: StatementId) -> usize {
+        self.statements.partition_point(|&statement| statement < id)
     }
 
     /// Returns the symbols that may change between two positions.
-    pub(super) fn changed(&self, from: FlowPosition, to: FlowPosition) -> Vec<SymbolId> {
+    pub(super) fn changed_symbols(&self, from: FlowPosition, to: FlowPosition) -> Vec<SymbolId> {
         let changes = self.effects.changes.iter().filter(|(_, position)| (from..to).contains(position));
         changes.map(|&(symbol, _)| symbol).collect()
     }
@@ -372,25 +386,25 @@ impl<'t> Lower<'t> {
         if symbols.is_empty() {
             return next;
         }
-        let node = self.add(site, NodeKind::Forget(Vec::new(), next));
-        self.forgotten.push((node, symbols));
+        let node = self.add_node(site, NodeKind::Forget(Vec::new(), next));
+        self.forgotten_symbols.push((node, symbols));
         node
     }
 
     pub(super) fn forget_range(&mut self, start: usize, end: usize, next: CodeNodeId) -> CodeNodeId {
-        let symbols = self.changed(FlowPosition::new(start), FlowPosition::new(end));
-        self.forget_symbols(self.site(self.own[start]), symbols, next)
+        let symbols = self.changed_symbols(FlowPosition::new(start), FlowPosition::new(end));
+        self.forget_symbols(self.site(self.statements[start]), symbols, next)
     }
 
     /// Adds a node that makes unknown every variable that a statement may change, except the symbol `exception`.
-    pub(super) fn forget(
+    pub(super) fn forget_changed(
         &mut self,
         id: StatementId,
         position: FlowPosition,
         exception: Option<SymbolId>,
         next: CodeNodeId,
     ) -> CodeNodeId {
-        let mut symbols = self.changed(position, position + 1);
+        let mut symbols = self.changed_symbols(position, position + 1);
         symbols.retain(|&symbol| Some(symbol) != exception);
         self.forget_symbols(self.site(id), symbols, next)
     }
@@ -410,39 +424,39 @@ impl<'t> Lower<'t> {
         match &statement.kind {
             StatementKind::If { condition, action } => {
                 let then_node = self.statement(id, position, action, next);
-                let condition = self.lowering.expression(id, condition);
-                let branch = self.add(site, NodeKind::Branch(condition, then_node, next));
-                self.note_message(branch, true, position.index(), position.index() + 1);
+                let condition = self.expressions.expression(id, condition);
+                let branch = self.add_node(site, NodeKind::Branch(condition, then_node, next));
+                self.record_message(branch, true, position.index(), position.index() + 1);
                 branch
             }
-            StatementKind::GoTo(label) => self.label(*label),
+            StatementKind::GoTo(label) => self.label_node(*label),
             StatementKind::ComputedGoTo(labels, selector) => {
-                let selector = self.lowering.expression(id, selector);
+                let selector = self.expressions.expression(id, selector);
                 let mut else_node = next;
                 for (index, &label) in labels.iter().enumerate().rev() {
                     let number = DataExpression::integer(index as i64 + 1);
                     let condition = DataExpression::binary(DataOperator::Equal, selector.clone(), number);
-                    let target = self.label(label);
-                    else_node = self.add(site, NodeKind::Branch(condition, target, else_node));
+                    let target = self.label_node(label);
+                    else_node = self.add_node(site, NodeKind::Branch(condition, target, else_node));
                 }
                 else_node
             }
             StatementKind::ArithmeticIf(value, labels) => {
-                let value = self.lowering.expression(id, value);
-                let [negative, zero, positive] = labels.map(|label| self.label(label));
+                let value = self.expressions.expression(id, value);
+                let [negative, zero, positive] = labels.map(|label| self.label_node(label));
                 let compare = |operator, value| DataExpression::binary(operator, value, DataExpression::integer(0));
                 let rest =
-                    self.add(site, NodeKind::Branch(compare(DataOperator::Equal, value.clone()), zero, positive));
-                self.add(site, NodeKind::Branch(compare(DataOperator::Less, value), negative, rest))
+                    self.add_node(site, NodeKind::Branch(compare(DataOperator::Equal, value.clone()), zero, positive));
+                self.add_node(site, NodeKind::Branch(compare(DataOperator::Less, value), negative, rest))
             }
             StatementKind::Unparsed(_) if self.precedes_declaration(position) => next,
             StatementKind::AssignedGoTo(..) | StatementKind::Unparsed(_) | StatementKind::MacroStatement(_) => {
-                self.add(site, NodeKind::Lost)
+                self.add_node(site, NodeKind::Unmodelled)
             }
-            StatementKind::Cycle(name) => self.jump(name.map(|name| name.name), true, next),
-            StatementKind::Exit(name) => self.jump(name.map(|name| name.name), false, next),
-            StatementKind::Return(_) => self.add(site, NodeKind::Return),
-            StatementKind::Stop { error, code, .. } => self.stop(id, *error, code.as_deref()),
+            StatementKind::Cycle(name) => self.jump_target(name.map(|name| name.name), true, next),
+            StatementKind::Exit(name) => self.jump_target(name.map(|name| name.name), false, next),
+            StatementKind::Return(_) => self.add_node(site, NodeKind::Return),
+            StatementKind::Stop { is_error_stop: error, code, .. } => self.stop(id, *error, code.as_deref()),
             StatementKind::Call { .. } | StatementKind::Assignment { .. }
                 if let Some(call) = self.principal_call(id) =>
             {
@@ -453,19 +467,19 @@ impl<'t> Lower<'t> {
                 // The allocation is assumed to succeed.
                 let status = options.iter().find(|(name, _)| self.text(name.name) == "stat");
                 let next = self.set_status(id, status.map(|(_, status)| status), 0, next);
-                let next = self.forget(id, position, None, next);
+                let next = self.forget_changed(id, position, None, next);
                 objects.iter().fold(next, |next, object| self.allocate(id, object, next))
             }
             StatementKind::InputOutput(transfer) => self.input_output(id, position, transfer, next),
             StatementKind::End { .. } => next,
-            _ => self.forget(id, position, None, next),
+            _ => self.forget_changed(id, position, None, next),
         }
     }
 
     /// Returns whether a statement is in the specification part of the unit, and is therefore not executable.
     fn precedes_declaration(&self, position: FlowPosition) -> bool {
         let is_parsed = |id: &&StatementId| !matches!(self.tree().statements[**id].kind, StatementKind::Unparsed(_));
-        let next = self.own[position.index()..].iter().find(is_parsed);
+        let next = self.statements[position.index()..].iter().find(is_parsed);
         next.is_some_and(|&id| matches!(self.tree().statements[id].kind, StatementKind::TypeDeclaration(_)))
     }
 }

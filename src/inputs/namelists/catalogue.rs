@@ -18,7 +18,7 @@ pub struct Catalogue {
     /// The groups, sorted by name and then in the order of the files.
     groups: Vec<NamelistGroup>,
     /// The names of the groups that are read although their NAMELIST statements were not found.
-    undeclared: Vec<String>,
+    undeclared_groups: Vec<String>,
     /// Whether any statement of the project may select DECIMAL='COMMA'.
     has_decimal_comma: bool,
     /// The conditions on the values of the groups.
@@ -31,14 +31,14 @@ type DeclarationIndex<'f> = FxHashMap<(&'f Path, &'f str), &'f MemberDeclaration
 impl Catalogue {
     /// Collects the groups of all files of a project, and the conditions on their values.
     pub fn new(collector: &mut Collector<'_, '_>, failures: &FailureOptions) -> Self {
-        let mut catalogue = Catalogue::solve(&collector.collect(&FileNamelists::collect).parts(|file| file));
+        let mut catalogue = Catalogue::from_files(&collector.collect(&FileNamelists::collect).parts(|file| file));
         if !catalogue.groups.is_empty() {
             catalogue.conditions = StartupConditions::new(collector, failures);
         }
         for group in &mut catalogue.groups {
             for member in &mut group.members {
                 add_conditions(member, member.name.clone(), &|name| {
-                    catalogue.conditions.of_variable(&group.name, name)
+                    catalogue.conditions.texts_for_variable(&group.name, name)
                 });
             }
         }
@@ -51,7 +51,7 @@ impl Catalogue {
     }
 
     /// Returns the groups with the given lower-case name.
-    pub fn named(&self, name: &str) -> &[NamelistGroup] {
+    pub fn groups_named(&self, name: &str) -> &[NamelistGroup] {
         let first = self.groups.partition_point(|group| group.name.as_str() < name);
         &self.groups[first..self.groups.partition_point(|group| group.name.as_str() <= name)]
     }
@@ -59,7 +59,7 @@ impl Catalogue {
     /// Returns whether the project reads the namelist group `name` (in lower case) although the group's NAMELIST
     /// statement was not found.
     pub fn is_undeclared(&self, name: &str) -> bool {
-        self.undeclared.iter().any(|undeclared| undeclared == name)
+        self.undeclared_groups.iter().any(|undeclared| undeclared == name)
     }
 
     /// Returns the decimal modes in which a namelist group may be read: `false` for the decimal point, and `true` for
@@ -68,7 +68,7 @@ impl Catalogue {
         if self.has_decimal_comma { &[false, true] } else { &[false] }
     }
 
-    fn solve(files: &[(&Path, &FileNamelists)]) -> Self {
+    fn from_files(files: &[(&Path, &FileNamelists)]) -> Self {
         let has_decimal_comma = files.iter().any(|(_, file)| file.has_decimal_comma);
         let mut catalogue = Catalogue { has_decimal_comma, ..Catalogue::default() };
         let mut declared: FxHashMap<&EntityKey, NamelistGroup> = FxHashMap::default();
@@ -94,12 +94,12 @@ impl Catalogue {
                         catalogue.groups.push(NamelistGroup { reads: vec![read.range.clone()], ..group });
                         first_reads.push(read);
                     }
-                    None => catalogue.undeclared.push(read.group.last_name().to_owned()),
+                    None => catalogue.undeclared_groups.push(read.group.last_name().to_owned()),
                 },
             }
         }
         for (group, read) in catalogue.groups.iter_mut().zip(&first_reads) {
-            group.members.iter_mut().for_each(|member| describe(member, &declarations));
+            group.members.iter_mut().for_each(|member| add_declaration_details(member, &declarations));
             read.assignments.iter().for_each(|assignment| assignment.apply(group));
         }
         let usage: Vec<_> = files.iter().map(|(_, file)| &file.usage).collect();
@@ -118,7 +118,7 @@ impl Catalogue {
             }
         }
         for (group, read) in self.groups.iter_mut().zip(first_reads) {
-            for member in group.members.iter_mut().filter(|member| member.is_plain) {
+            for member in group.members.iter_mut().filter(|member| member.is_unaliased) {
                 let key = member.key.as_ref().filter(|&key| read_counts.get(key) == Some(&1));
                 member.required_by = key.and_then(|key| usage.undefined_use(key, &read.uses));
             }
@@ -127,12 +127,12 @@ impl Catalogue {
 }
 
 /// Copies the details of the declarations, such as comments and initial values, into a group member and its components.
-fn describe(member: &mut GroupMember, declarations: &DeclarationIndex<'_>) {
+fn add_declaration_details(member: &mut GroupMember, declarations: &DeclarationIndex<'_>) {
     let key = member.key.as_ref();
     if let Some(&declaration) = key.and_then(|key| declarations.get(&(key.file.as_path(), key.name.as_str()))) {
-        declaration.describe(member);
+        declaration.copy_details_to(member);
     }
-    member.components.iter_mut().for_each(|component| describe(component, declarations));
+    member.components.iter_mut().for_each(|component| add_declaration_details(component, declarations));
 }
 
 /// Attaches the program's conditions to a group member and its components. `name` is the member's full name, such as

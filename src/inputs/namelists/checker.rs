@@ -14,7 +14,7 @@ use super::members::shape_text;
 use super::messages::FileMessages;
 use super::outline::{NamelistOutline, OutlineGroup};
 use super::reading::{GroupMatch, GroupReading};
-use crate::data::{DataPosition, GivenGroup};
+use crate::data::{DataPosition, SuppliedGroup};
 use crate::expression::DataType;
 use crate::reasons::InputReason;
 use crate::startup::{ConditionCoverage, ReadContext};
@@ -27,9 +27,9 @@ pub(crate) struct NamelistCheck {
     /// The parts of the file that were checked.
     pub coverage: NamelistCoverage,
     /// The groups that were checked, with their values.
-    given: Vec<GivenGroup>,
+    supplied_groups: Vec<SuppliedGroup>,
     /// The position of each value that violates a condition, with the failing statement as `file:line`.
-    pub failing_places: Vec<(DataPosition, String)>,
+    pub failing_positions: Vec<(DataPosition, String)>,
 }
 
 /// The parts of a namelist file that were checked. `Display` prints the summary line for the file.
@@ -46,11 +46,11 @@ pub struct NamelistCoverage {
     /// The program's conditions on the values.
     pub conditions: ConditionCoverage,
     /// The groups that no READ statement uses.
-    pub unread: Vec<String>,
+    pub unread_groups: Vec<String>,
     /// The groups that are read although their NAMELIST statement was not found.
-    pub undeclared: Vec<String>,
+    pub undeclared_groups: Vec<String>,
     /// The variables of the file's groups that are not set and have no known default.
-    pub unset: Vec<String>,
+    pub unset_variables: Vec<String>,
 }
 
 impl NamelistCoverage {
@@ -67,9 +67,10 @@ impl fmt::Display for NamelistCoverage {
         let (groups, values) = (counted(self.groups, "group"), counted(self.values, "value"));
         let ConditionCoverage { checked, undecided, missing_handlers } = &self.conditions;
         write!(f, "{} of {groups}, {values} and {} checked", self.checked_groups, counted(*checked, "condition"))?;
-        for (names, state) in
-            [(&self.unread, "not read by this program"), (&self.undeclared, "not declared in these files")]
-        {
+        for (names, state) in [
+            (&self.unread_groups, "not read by this program"),
+            (&self.undeclared_groups, "not declared in these files"),
+        ] {
             if !names.is_empty() {
                 write!(f, "; &{} {} {state}", names.join(", &"), if names.len() == 1 { "is" } else { "are" })?;
             }
@@ -96,17 +97,17 @@ pub(crate) fn check_namelists(catalogue: &Catalogue, path: &Path, text: &[u8]) -
     let outline = NamelistOutline::new(text);
     // The values of a first reading decide which groups are read, and how large their allocatable arrays are.
     let first = check_groups(catalogue, messages, &outline, &FxHashMap::default());
-    let mut contexts = catalogue.conditions.read_contexts(&first.given);
+    let mut contexts = catalogue.conditions.read_contexts(&first.supplied_groups);
     // Nothing is known about a READ that was not reached, such as one in an inactive preprocessor branch.
     contexts.retain(|name, context| {
-        let reads = catalogue.named(name).iter().flat_map(|group| &group.reads);
-        reads.map(ToString::to_string).collect::<FxHashSet<_>>().len() == context.places.len()
+        let reads = catalogue.groups_named(name).iter().flat_map(|group| &group.reads);
+        reads.map(ToString::to_string).collect::<FxHashSet<_>>().len() == context.read_locations.len()
     });
     let mut check = check_groups(catalogue, messages, &outline, &contexts);
-    let conditions = catalogue.conditions.check(&check.given, path, text);
+    let conditions = catalogue.conditions.check(&check.supplied_groups, path, text);
     check.findings.extend(conditions.findings);
-    (check.failing_places, check.coverage.conditions) = (conditions.places, conditions.coverage);
-    check.coverage.unset = unset_variables(catalogue, &outline);
+    (check.failing_positions, check.coverage.conditions) = (conditions.failing_positions, conditions.coverage);
+    check.coverage.unset_variables = unset_variables(catalogue, &outline);
     check.findings.sort_by_key(|finding| finding.location.start);
     check
 }
@@ -117,7 +118,7 @@ fn unset_variables(catalogue: &Catalogue, outline: &NamelistOutline) -> Vec<Stri
     let assignments = outline.groups.iter().flat_map(|group| &group.assignments);
     let mut seen: FxHashSet<&str> = assignments.map(|assignment| assignment.names[0].text.as_str()).collect();
     let mut unset = Vec::new();
-    for candidates in outline.groups.iter().map(|group| catalogue.named(&group.name.text)) {
+    for candidates in outline.groups.iter().map(|group| catalogue.groups_named(&group.name.text)) {
         let Some(group) = candidates.first() else { continue };
         for member in group.members.iter().filter(|member| member.data_type.is_some() && seen.insert(&member.name)) {
             if candidates.iter().all(|candidate| {
@@ -146,27 +147,30 @@ fn check_groups(
     check.coverage.groups = outline.groups.len();
     for input_group in &outline.groups {
         let name = &input_group.name.text;
-        let candidates = catalogue.named(name);
+        let candidates = catalogue.groups_named(name);
         if catalogue.is_undeclared(name) {
-            add_once(&mut check.coverage.undeclared, name);
+            add_once(&mut check.coverage.undeclared_groups, name);
         } else if candidates.is_empty() {
-            add_once(&mut check.coverage.unread, name);
+            add_once(&mut check.coverage.unread_groups, name);
             check.findings.push(messages.unknown_group(catalogue, input_group));
         } else {
             let context = contexts.get(name.as_str());
-            let allocated: Vec<NamelistGroup> = candidates.iter().map(|group| as_allocated(group, context)).collect();
+            let allocated: Vec<NamelistGroup> =
+                candidates.iter().map(|group| with_allocated_bounds(group, context)).collect();
             let mut readings = Vec::new();
             for &decimal_comma in catalogue.decimal_modes() {
-                let read =
-                    |declared| GroupMatch { catalogue, messages, written: input_group, declared, decimal_comma }.read();
+                let read = |declared| {
+                    GroupMatch { catalogue, messages, occurrence: input_group, declaration: declared, decimal_comma }
+                        .read()
+                };
                 readings.extend(allocated.iter().map(read));
             }
-            let mut interpretation = common_faults(readings);
+            let mut interpretation = combine_readings(readings);
             add_ending_fault(messages, input_group, &mut interpretation);
             if let Some(reason) = context.and_then(|context| context.doubt) {
                 let errors =
                     interpretation.faults.iter_mut().filter(|(_, finding)| finding.severity == Severity::Error);
-                errors.for_each(|(_, finding)| finding.lower(reason));
+                errors.for_each(|(_, finding)| finding.lower_severity(reason));
             } else if interpretation.faults.is_empty() {
                 check.findings.extend(undefined_variables(messages, outline, input_group, candidates));
             }
@@ -177,7 +181,7 @@ fn check_groups(
 }
 
 /// Returns a copy of a group in which the allocatable arrays have their bounds at the READ, where these are known.
-fn as_allocated(group: &NamelistGroup, context: Option<&ReadContext<'_>>) -> NamelistGroup {
+fn with_allocated_bounds(group: &NamelistGroup, context: Option<&ReadContext<'_>>) -> NamelistGroup {
     let mut group = group.clone();
     for member in group.members.iter_mut().filter(|member| member.is_allocatable) {
         let bounds = context.and_then(|context| context.bounds.get(member.name.as_str())?.as_ref());
@@ -195,9 +199,9 @@ impl NamelistCheck {
         self.coverage.checked_groups += 1;
         self.coverage.values += values - interpretation.skipped_values;
         self.coverage.skipped_values += interpretation.skipped_values;
-        self.given.push(GivenGroup {
+        self.supplied_groups.push(SuppliedGroup {
             name: input_group.name.text.clone(),
-            place: messages.position(input_group.range.start),
+            position: messages.position(input_group.range.start),
             values: interpretation.values,
             is_complete: interpretation.faults.is_empty() && interpretation.skipped_values == 0,
         });
@@ -214,8 +218,8 @@ fn add_once(names: &mut Vec<String>, name: &String) {
 /// Combines the results of reading one group in several ways: with each NAMELIST statement of that name, and with each
 /// decimal symbol. Returns the result that fits the file best. A fault is kept only if its assignment is wrong in every
 /// result.
-fn common_faults(mut readings: Vec<GroupReading>) -> GroupReading {
-    let best = (0..readings.len()).min_by_key(|&index| (readings[index].errors(), readings[index].faults.len()));
+fn combine_readings(mut readings: Vec<GroupReading>) -> GroupReading {
+    let best = (0..readings.len()).min_by_key(|&index| (readings[index].error_count(), readings[index].faults.len()));
     let Some(mut best) = best.map(|index| readings.swap_remove(index)) else { return GroupReading::default() };
     for alternative in &readings {
         best.faults.retain_mut(|(assignment, finding)| {
@@ -223,7 +227,7 @@ fn common_faults(mut readings: Vec<GroupReading>) -> GroupReading {
                 alternative.faults.iter().filter(|(other_assignment, _)| other_assignment == assignment);
             let severity = matching_faults.map(|(_, other_finding)| other_finding.severity).max();
             if severity.is_some_and(|severity| severity < finding.severity) {
-                finding.lower(InputReason::OtherReading);
+                finding.lower_severity(InputReason::OtherReading);
             }
             severity.is_some()
         });

@@ -11,9 +11,9 @@ use super::declarations::{MemberDeclaration, declarations, value_text};
 use super::defaults::{PriorAssignment, prior_assignments};
 use super::group::{CodeRange, GroupMember, NamelistGroup};
 use super::key::EntityKey;
-use super::members::member;
-use super::order::certain_from;
-use super::usage::{CertainUse, FileUsage, uses};
+use super::members::group_member;
+use super::order::certainly_executed_from;
+use super::usage::{CertainUse, FileUsage, first_uses};
 
 /// The namelist groups, namelist READs and declarations in one preprocessor configuration of one file.
 #[derive(Debug, Serialize, Deserialize)]
@@ -42,19 +42,19 @@ impl FileNamelists {
     /// that contain only declarations. Such branches may declare variables of a group, so they are included if the file
     /// declares or reads a group.
     pub(super) fn collect(view: &FileView<'_>) -> Self {
-        let mut facts = FileNamelists::of_configuration(view);
+        let mut facts = FileNamelists::from_configuration(view);
         if view.configuration().is_primary() && view.configurations().iter().any(mentions_group) {
-            for further_facts in view.declaration_configurations().iter().map(FileNamelists::of_configuration) {
+            for further_facts in view.declaration_configurations().iter().map(FileNamelists::from_configuration) {
                 facts.groups.extend(further_facts.groups);
                 facts.reads.extend(further_facts.reads);
                 facts.declarations.extend(further_facts.declarations);
-                facts.usage.defined.extend(further_facts.usage.defined);
+                facts.usage.defined_variables.extend(further_facts.usage.defined_variables);
             }
         }
         facts
     }
 
-    fn of_configuration(view: &FileView<'_>) -> Self {
+    fn from_configuration(view: &FileView<'_>) -> Self {
         let (tree, resolved) = (view.tree(), view.names());
         let initial = InitialValues::new(tree, resolved);
         let (mut groups, mut symbols) = (Vec::new(), FxHashSet::default());
@@ -62,19 +62,19 @@ impl FileNamelists {
             let StatementKind::Namelist(declared_groups) = &statement.kind else { continue };
             for (name, entities) in declared_groups.iter().filter_map(|group| Some((group.name?, &group.entities))) {
                 let symbol = resolved.symbol_at(id, name.name);
-                let Some(key) = symbol.and_then(|symbol| EntityKey::of_symbol(view, symbol)) else { continue };
+                let Some(key) = symbol.and_then(|symbol| EntityKey::for_symbol(view, symbol)) else { continue };
                 let variables = entities.iter().filter_map(|entity| resolved.symbol_at(id, entity.name.name));
                 symbols.extend(variables.clone());
                 let with_default = |symbol: SymbolId| GroupMember {
-                    default: initial.of_variable(symbol).map(|(_, value)| value_text(tree, value)),
-                    ..member(view, symbol)
+                    default: initial.variable_value(symbol).map(|(_, value)| value_text(tree, value)),
+                    ..group_member(view, symbol)
                 };
                 let group = NamelistGroup {
                     name: key.last_name().to_owned(),
                     declaration: CodeRange::new(view.texts(), name.span),
                     reads: Vec::new(),
                     members: variables.map(with_default).collect(),
-                    is_open: may_continue_unseen(tree, id),
+                    may_be_incomplete: may_have_unseen_members(tree, id),
                 };
                 groups.push((key, group));
             }
@@ -96,7 +96,7 @@ fn mentions_group(view: &FileView<'_>) -> bool {
 }
 
 fn may_select_comma(tree: &Tree, kind: &StatementKind) -> bool {
-    let StatementKind::InputOutput(transfer) = kind.executed() else { return false };
+    let StatementKind::InputOutput(transfer) = kind.executed_statement() else { return false };
     let is_decimal =
         |control: &&IoControl| control.keyword.is_some_and(|keyword| tree.names.text(keyword.name) == "decimal");
     let mut modes = transfer.control.iter().filter(is_decimal).filter_map(|control| control.value.as_ref());
@@ -107,7 +107,7 @@ fn may_select_comma(tree: &Tree, kind: &StatementKind) -> bool {
 /// Returns whether the groups of a NAMELIST statement may have further members in source text that could not be
 /// analysed. That text is a missing include file in or directly after the statement, or an unparsed NAMELIST statement
 /// of the same unit.
-fn may_continue_unseen(tree: &Tree, id: StatementId) -> bool {
+fn may_have_unseen_members(tree: &Tree, id: StatementId) -> bool {
     let span = tree.statements[id].span;
     let end = tree.statements.get(id + 1).map_or(span.end, |next| next.span.start);
     let is_unparsed_namelist = |other_statement: StatementId| {
@@ -123,11 +123,11 @@ fn may_continue_unseen(tree: &Tree, id: StatementId) -> bool {
 fn namelist_read(view: &FileView<'_>, id: StatementId) -> Option<GroupReadSite> {
     let (tree, resolved) = (view.tree(), view.names());
     let statement = &tree.statements[id];
-    let StatementKind::InputOutput(transfer) = statement.kind.executed() else { return None };
+    let StatementKind::InputOutput(transfer) = statement.kind.executed_statement() else { return None };
     if transfer.operation != IoOperation::Read || !transfer.items.is_empty() {
         return None;
     }
-    let format_position = usize::from(transfer.bracketed);
+    let format_position = usize::from(transfer.is_parenthesised);
     let (_, control) = transfer.control.iter().enumerate().find(|(position, control)| match control.keyword {
         Some(keyword) => tree.names.text(keyword.name) == "nml",
         None => *position == format_position,
@@ -141,9 +141,9 @@ fn namelist_read(view: &FileView<'_>, id: StatementId) -> Option<GroupReadSite> 
         return None;
     }
     Some(GroupReadSite {
-        group: EntityKey::of_symbol(view, group)?,
+        group: EntityKey::for_symbol(view, group)?,
         range: CodeRange::new(view.texts(), statement.span),
         assignments: prior_assignments(view, id),
-        uses: uses(view, &certain_from(tree, id), &|_| true),
+        uses: first_uses(view, &certainly_executed_from(tree, id), &|_| true),
     })
 }

@@ -31,9 +31,9 @@ impl<'t> DeclarationComments<'t> {
     /// Returns the comment for a name, or an empty string. The result is the first of these that exists: the comment on
     /// the name's line; an entry `name :: text` in a comment; the comment directly above, if the statement declares no
     /// other name (`is_alone`).
-    pub(super) fn describe(&self, name: &str, span: Span, is_alone: bool) -> String {
+    pub(super) fn comment_for(&self, name: &str, span: Span, is_alone: bool) -> String {
         let (text, line) = self.line_of(span);
-        if let Some(index) = self.on_line(text, line) {
+        if let Some(index) = self.comment_on_line(text, line) {
             return self.paragraph(index, 1);
         }
         if let Some(&index) = self.by_name.get(name) {
@@ -41,10 +41,10 @@ impl<'t> DeclarationComments<'t> {
             let paragraph = self.paragraph(index, self.indentation(index) + 1);
             return paragraph.split_once("::").map_or("", |(_, text)| text.trim()).to_owned();
         }
-        let is_own_line = |index: &usize| self.tree.source.comments[*index].own_line;
-        let above = (1..line).rev().map_while(|line| self.on_line(text, line).filter(is_own_line));
+        let is_own_line = |index: &usize| self.tree.source.comments[*index].has_own_line;
+        let above = (1..line).rev().map_while(|line| self.comment_on_line(text, line).filter(is_own_line));
         let is_prose = |words: &String| words.contains(char::is_alphabetic) && !words.contains("::");
-        let mut lines: Vec<String> = above.map(|index| self.words(index)).take_while(is_prose).collect();
+        let mut lines: Vec<String> = above.map(|index| self.comment_text(index)).take_while(is_prose).collect();
         lines.reverse();
         if is_alone { lines.join(" ") } else { String::new() }
     }
@@ -54,7 +54,7 @@ impl<'t> DeclarationComments<'t> {
         (text, text.line_at(span.start - text.base))
     }
 
-    fn on_line(&self, text: &SourceText, line: u32) -> Option<usize> {
+    fn comment_on_line(&self, text: &SourceText, line: u32) -> Option<usize> {
         let start = (line <= text.line_count()).then(|| text.base + text.line_start(line))?;
         self.by_line.get(&start).copied()
     }
@@ -65,10 +65,12 @@ impl<'t> DeclarationComments<'t> {
         let comments = &self.tree.source.comments;
         let (text, line) = self.line_of(comments[first].span);
         let column = |index: usize, line| comments[index].span.start - text.base - text.line_start(line);
-        let mut paragraph = self.words(first);
+        let mut paragraph = self.comment_text(first);
         for next in line + 1.. {
-            let Some(index) = self.on_line(text, next).filter(|&index| comments[index].own_line) else { break };
-            let words = self.words(index);
+            let Some(index) = self.comment_on_line(text, next).filter(|&index| comments[index].has_own_line) else {
+                break;
+            };
+            let words = self.comment_text(index);
             let is_aligned = column(index, next) >= column(first, line) && self.indentation(index) >= indentation;
             if !is_aligned || words.is_empty() || words.contains("::") {
                 break;
@@ -85,7 +87,7 @@ impl<'t> DeclarationComments<'t> {
     }
 
     /// Returns the text of a comment, without the comment character and the markers of documentation generators.
-    fn words(&self, index: usize) -> String {
+    fn comment_text(&self, index: usize) -> String {
         let bytes = self.tree.source.texts.bytes(self.tree.source.comments[index].span);
         let text = String::from_utf8_lossy(bytes.get(1..).unwrap_or_default());
         text.trim_start_matches(['!', '<', '>', '*', ' ', '\t']).split_whitespace().collect::<Vec<_>>().join(" ")

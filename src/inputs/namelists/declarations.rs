@@ -25,7 +25,7 @@ pub(super) struct MemberDeclaration {
     range: CodeRange,
     spelling: String,
     comment: String,
-    initial: Option<String>,
+    initial_value: Option<String>,
     /// The type as written in the source, if its kind is an expression, as in `real(wp)`.
     type_with_kind: Option<String>,
     /// The array's bounds as written in the source.
@@ -36,11 +36,11 @@ pub(super) struct MemberDeclaration {
 
 impl MemberDeclaration {
     /// Copies the details of this declaration into a member of a namelist group.
-    pub(super) fn describe(&self, member: &mut GroupMember) {
+    pub(super) fn copy_details_to(&self, member: &mut GroupMember) {
         member.declaration = Some(self.range.clone());
         member.spelling.clone_from(&self.spelling);
         member.comment.clone_from(&self.comment);
-        member.default = member.default.take().or(self.initial.clone());
+        member.default = member.default.take().or(self.initial_value.clone());
         if self.has_configured_bounds {
             member.bounds.fill(None);
         }
@@ -77,8 +77,8 @@ pub(super) fn declarations(
             let (key, value) = match (&structure, resolved.symbol_at(id, entity.name.name)) {
                 (Some(structure), _) => (format!("{structure}%{name}"), initializer(entity)),
                 (None, Some(symbol)) if members.contains(&symbol) || is_module_variable(view, symbol) => {
-                    let Some(key) = EntityKey::of_symbol(view, symbol) else { continue };
-                    (key.name, initial.of_variable(symbol).map(|(_, value)| value))
+                    let Some(key) = EntityKey::for_symbol(view, symbol) else { continue };
+                    (key.name, initial.variable_value(symbol).map(|(_, value)| value))
                 }
                 (None, _) => continue,
             };
@@ -93,11 +93,13 @@ pub(super) fn declarations(
                 key,
                 range: CodeRange::new(view.texts(), entity.name.span),
                 spelling: tree.spelling(id, entity.name).into_owned(),
-                comment: comments.describe(name, entity.name.span, declaration.entities.len() == 1),
-                initial: value.map(|value| value_text(tree, value)),
-                type_with_kind: has_kind_expression(declaration).then(|| written(tree, declaration.type_spec.span)),
-                shape: shape.map(|shape| written(tree, shape.span)),
-                has_configured_bounds: has_named_bounds && *has_size_header.get_or_insert_with(|| includes_sizes(view)),
+                comment: comments.comment_for(name, entity.name.span, declaration.entities.len() == 1),
+                initial_value: value.map(|value| value_text(tree, value)),
+                type_with_kind: has_kind_expression(declaration)
+                    .then(|| first_line_text(tree, declaration.type_spec.span)),
+                shape: shape.map(|shape| first_line_text(tree, shape.span)),
+                has_configured_bounds: has_named_bounds
+                    && *has_size_header.get_or_insert_with(|| includes_replaceable_header(view)),
             });
         }
     }
@@ -107,13 +109,13 @@ pub(super) fn declarations(
 /// Returns whether a file takes constants from a header that exists in several versions in the project. Simulation
 /// codes often keep one such header of array sizes for each experiment, and the build uses it in place of the header
 /// next to the source.
-fn includes_sizes(view: &FileView<'_>) -> bool {
+fn includes_replaceable_header(view: &FileView<'_>) -> bool {
     view.tree().statements.iter().any(|statement| {
         let defines_constants = matches!(statement.kind, StatementKind::Parameter(_))
             || matches!(&statement.kind, StatementKind::TypeDeclaration(declaration)
                 if declaration.attributes.contains(&Attribute::Parameter));
         let name = || view.texts().text_at(statement.span.start).path.file_name().unwrap_or_default().to_string_lossy();
-        defines_constants && !view.texts().in_root(statement.span) && view.has_header_versions(&name())
+        defines_constants && !view.texts().is_in_root(statement.span) && view.has_header_versions(&name())
     })
 }
 
@@ -148,7 +150,7 @@ fn has_kind_expression(declaration: &TypeDeclaration) -> bool {
 }
 
 /// Returns the source text of a span up to its first line end. A type or a shape rarely spans several lines.
-fn written(tree: &Tree, span: Span) -> String {
+fn first_line_text(tree: &Tree, span: Span) -> String {
     let text = String::from_utf8_lossy(tree.source.texts.bytes(span));
     text.split_once('\n').map_or_else(|| text.to_string(), |(first, _)| format!("{}…", first.trim_end()))
 }

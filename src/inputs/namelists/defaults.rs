@@ -46,9 +46,9 @@ pub(super) fn prior_assignments(view: &FileView<'_>, read: StatementId) -> Vec<P
     let mut assignments = Vec::new();
     for id in (tree.units[unit].first.index()..read.index()).map(StatementId::new) {
         let kind = &tree.statements[id].kind;
-        let StatementKind::Assignment { target, value } = kind.executed() else { continue };
+        let StatementKind::Assignment { target, value } = kind.executed_statement() else { continue };
         let symbol = resolved.symbol_at(id, target.parts[0].name.name);
-        let Some(variable) = symbol.and_then(|symbol| EntityKey::of_symbol(view, symbol)) else { continue };
+        let Some(variable) = symbol.and_then(|symbol| EntityKey::for_symbol(view, symbol)) else { continue };
         let is_certain = kind.action().is_none() && is_in_block_of(tree, read, id);
         let is_default = is_certain && target.parts.iter().all(is_whole) && is_constant(view, id, value);
         assignments.push(PriorAssignment {

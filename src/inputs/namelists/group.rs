@@ -23,7 +23,7 @@ pub struct NamelistGroup {
     /// The variables, in the order of the NAMELIST statements.
     pub members: Vec<GroupMember>,
     /// Whether the group may have further members, for example because a part of the declaration is in a missing file.
-    pub is_open: bool,
+    pub may_be_incomplete: bool,
 }
 
 impl NamelistGroup {
@@ -38,7 +38,7 @@ impl NamelistGroup {
 
     /// Adds the members that this group has in another preprocessor branch, or in a scope that extends the group.
     pub(super) fn merge(&mut self, other: &NamelistGroup) {
-        self.is_open |= other.is_open;
+        self.may_be_incomplete |= other.may_be_incomplete;
         for member in &other.members {
             match self.members.iter_mut().find(|existing_member| existing_member.name == member.name) {
                 Some(existing_member) => existing_member.merge(member),
@@ -95,7 +95,7 @@ pub struct GroupMember {
     pub(super) is_undeclared: bool,
     /// Whether the member is a variable of intrinsic type that cannot have aliases. This excludes pointers, targets,
     /// dummy arguments, volatile variables, and variables in COMMON or EQUIVALENCE.
-    pub(super) is_plain: bool,
+    pub(super) is_unaliased: bool,
 }
 
 impl GroupMember {
@@ -152,7 +152,7 @@ impl GroupMember {
             .iter_mut()
             .zip(&other.components)
             .for_each(|(component, other_component)| component.merge(other_component));
-        self.is_plain &= other.is_plain;
+        self.is_unaliased &= other.is_unaliased;
     }
 }
 

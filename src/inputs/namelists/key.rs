@@ -16,7 +16,7 @@ pub(super) struct EntityKey {
 
 impl EntityKey {
     /// Returns the key of a symbol that a program unit declares or imports.
-    pub(super) fn of_symbol(view: &FileView<'_>, symbol: SymbolId) -> Option<Self> {
+    pub(super) fn for_symbol(view: &FileView<'_>, symbol: SymbolId) -> Option<Self> {
         let (tree, resolved) = (view.tree(), view.names());
         if let Some(origin) = resolved.origin(tree, symbol) {
             return Some(EntityKey { file: origin.file.into(), name: format!("{}::{}", origin.module, origin.name) });
@@ -29,7 +29,7 @@ impl EntityKey {
 
     /// Returns the key of a component of a derived type. A type that is not defined in a module can be used only in its
     /// own file.
-    pub(super) fn of_component(view: &FileView<'_>, structure: &DerivedTypeTable, component: &str) -> Self {
+    pub(super) fn for_component(view: &FileView<'_>, structure: &DerivedTypeTable, component: &str) -> Self {
         let module = structure.module.as_deref().unwrap_or_default();
         let file = view.names().file_of_module(module).unwrap_or(view.path());
         EntityKey { file: file.into(), name: format!("{module}::{}%{component}", structure.name) }

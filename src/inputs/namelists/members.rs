@@ -14,19 +14,19 @@ const MAX_DEPTH: usize = 6;
 
 /// Builds the group member for a variable from the results of name resolution. The details of the variable's
 /// declaration are added later.
-pub(super) fn member(view: &FileView<'_>, id: SymbolId) -> GroupMember {
+pub(super) fn group_member(view: &FileView<'_>, id: SymbolId) -> GroupMember {
     let symbol = view.names().symbol(id);
-    let key = EntityKey::of_symbol(view, id);
+    let key = EntityKey::for_symbol(view, id);
     let name = key.as_ref().map_or(view.tree().names.text(symbol.name), EntityKey::last_name);
     let type_ = symbol.type_.filter(|_| matches!(symbol.kind, SymbolKind::Variable) && !symbol.is_doubtful);
-    let member = typed(view, name, type_, symbol.shape.as_ref(), 0);
-    let has_aliases = symbol.in_common || symbol.equivalenced || symbol.is_target || symbol.is_pointer;
+    let member = typed_member(view, name, type_, symbol.shape.as_ref(), 0);
+    let has_aliases = symbol.in_common || symbol.is_equivalenced || symbol.is_target || symbol.is_pointer;
     let is_plain = member.data_type.is_some() && !(has_aliases || symbol.is_dummy || symbol.is_volatile);
     let is_allocatable = symbol.is_allocatable || symbol.is_pointer;
-    GroupMember { key, is_plain, is_allocatable, is_undeclared: type_.is_none(), ..member }
+    GroupMember { key, is_unaliased: is_plain, is_allocatable, is_undeclared: type_.is_none(), ..member }
 }
 
-fn typed(
+fn typed_member(
     view: &FileView<'_>,
     name: &str,
     type_: Option<SymbolType>,
@@ -63,17 +63,17 @@ fn typed(
 /// Returns the components of a structure, unless some components are unknown or the type may have a user-defined input
 /// procedure. Such a procedure is required if there are pointer or allocatable components (Fortran 2023, 12.6.4.7).
 fn components(view: &FileView<'_>, structure: &DerivedTypeTable, depth: usize) -> Option<Vec<GroupMember>> {
-    let has_known_components = !structure.is_open && structure.parent.is_none() && structure.bindings.is_empty();
+    let has_known_components = !structure.is_incomplete && structure.parent.is_none() && structure.bindings.is_empty();
     if !has_known_components || limits::reached!(MAX_DEPTH, depth >= MAX_DEPTH) {
         return None;
     }
     let mut members = Vec::new();
     for component in &structure.components {
-        if component.properties.pointer || component.properties.allocatable || component.is_procedure {
+        if component.attributes.pointer || component.attributes.allocatable || component.is_procedure {
             return None;
         }
-        let member = typed(view, &component.name, component.type_, component.shape.as_ref(), depth + 1);
-        members.push(GroupMember { key: Some(EntityKey::of_component(view, structure, &component.name)), ..member });
+        let member = typed_member(view, &component.name, component.type_, component.shape.as_ref(), depth + 1);
+        members.push(GroupMember { key: Some(EntityKey::for_component(view, structure, &component.name)), ..member });
     }
     Some(members)
 }

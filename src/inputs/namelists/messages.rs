@@ -8,8 +8,8 @@ use camfort_source::SourceText;
 use super::catalogue::Catalogue;
 use super::group::{CodeRange, GroupMember, NamelistGroup};
 use super::outline::{OutlineAssignment, OutlineGroup};
-use crate::check::{FactKind, fault_message, nearest_name};
-use crate::data::{DataPosition, NamelistVariable, quoted};
+use crate::check::{DataFaultKind, fault_message, nearest_name};
+use crate::data::{DataPosition, NamelistVariable, text_for_message};
 use crate::expression::DataType;
 use crate::reasons::InputReason;
 use crate::rules;
@@ -34,33 +34,35 @@ impl FileMessages<'_> {
         Location { path: self.text.path.clone(), start: position(range.start), end: position(range.end) }
     }
 
-    fn written(self, range: &Range<usize>) -> String {
-        quoted(self.text.bytes.get(range.clone()).unwrap_or_default())
+    fn source_text(self, range: &Range<usize>) -> String {
+        text_for_message(self.text.bytes.get(range.clone()).unwrap_or_default())
     }
 
     /// Reports a fault that the reader found. The message quotes `value_text`, or else the text of the range.
     pub(super) fn fault(
         self,
         group: &NamelistGroup,
-        kind: &FactKind,
+        kind: &DataFaultKind,
         range: &Range<usize>,
         value_text: Option<&str>,
     ) -> Finding {
-        let (rule, message) = fault_message(kind, &value_text.map_or_else(|| self.written(range), str::to_owned));
+        let (rule, message) = fault_message(kind, &value_text.map_or_else(|| self.source_text(range), str::to_owned));
         let mut finding = Finding::new(rule, self.location(range), message);
-        kind.subject().into_iter().for_each(|name| finding.concerns(name));
-        if let FactKind::NotAValue(name, _) | FactKind::Subscript(name, _) | FactKind::Overflows(name, ..) = kind
+        kind.subject().into_iter().for_each(|name| finding.add_subject(name));
+        if let DataFaultKind::InvalidValue(name, _)
+        | DataFaultKind::Subscript(name, _)
+        | DataFaultKind::Overflows(name, ..) = kind
             && let Some(member) = group.member(&name.split('%').collect::<Vec<_>>())
         {
             let location = member.declaration.as_ref().map_or(String::new(), |range| format!(" ({range})"));
-            finding.remark(format!("'{name}' is {}{location}", member.full_type()));
+            finding.add_remark(format!("'{name}' is {}{location}", member.full_type()));
         }
-        if let FactKind::NotAValue(_, Some(DataType::Character(_))) = kind {
-            finding.help("enclose the string in quotes");
-        } else if let FactKind::Overflows(.., false) = kind {
-            finding.lower(InputReason::SilentOverflow);
+        if let DataFaultKind::InvalidValue(_, Some(DataType::Character(_))) = kind {
+            finding.set_help("enclose the string in quotes");
+        } else if let DataFaultKind::Overflows(.., false) = kind {
+            finding.lower_severity(InputReason::SilentOverflow);
         }
-        with_read(finding, group)
+        with_read_location(finding, group)
     }
 
     /// Reports an invalid value that the runtime skips without an error.
@@ -70,9 +72,9 @@ impl FileMessages<'_> {
         variable: &NamelistVariable,
         range: &Range<usize>,
     ) -> Finding {
-        let kind = FactKind::NotAValue(variable.name.clone(), Some(variable.data_type));
+        let kind = DataFaultKind::InvalidValue(variable.name.clone(), Some(variable.data_type));
         let mut finding = self.fault(group, &kind, range, None);
-        finding.lower(InputReason::SkippedValue);
+        finding.lower_severity(InputReason::SkippedValue);
         finding
     }
 
@@ -87,26 +89,27 @@ impl FileMessages<'_> {
         let known_length = (1..path.len()).take_while(|&length| group.member(&path[..length]).is_some()).count();
         let (unknown, parent) = (&entry.names[known_length], group.member(&path[..known_length]));
         let range = entry.range.start..unknown.range.end;
-        let (rule, message) = fault_message(&FactKind::UnknownName(group.name.clone(), None), &self.written(&range));
+        let (rule, message) =
+            fault_message(&DataFaultKind::UnknownName(group.name.clone(), None), &self.source_text(&range));
         let mut finding = Finding::new(rule, self.location(&range), message);
-        finding.concerns(&path[..=known_length].join("%"));
-        finding.concerns(&group.name);
+        finding.add_subject(&path[..=known_length].join("%"));
+        finding.add_subject(&group.name);
         let owners =
             catalogue.groups().iter().filter(|candidate| parent.is_none() && candidate.member(&path[..1]).is_some());
         let mut owners: Vec<String> = owners.map(|owner| format!("'{}'", owner.name)).collect();
         owners.dedup();
         let siblings = parent.map_or(&group.members, |parent| &parent.components);
         if owners.len() > MAX_OTHER_GROUPS {
-            finding.remark(format!("It belongs to {} other groups, such as {}", owners.len(), owners[0]));
+            finding.add_remark(format!("It belongs to {} other groups, such as {}", owners.len(), owners[0]));
         } else if !owners.is_empty() {
-            finding.remark(format!("It belongs to the group {}", owners.join(" or ")));
+            finding.add_remark(format!("It belongs to the group {}", owners.join(" or ")));
         } else if let Some(name) =
             nearest_name(&unknown.text, &mut siblings.iter().map(|sibling| sibling.spelling.as_str()))
         {
-            finding.replace(self.location(&unknown.range), name);
+            finding.propose_replacement(self.location(&unknown.range), name);
         }
-        finding.remark(format!("The group is declared at {}", group.declaration));
-        with_read(finding, group)
+        finding.add_remark(format!("The group is declared at {}", group.declaration));
+        with_read_location(finding, group)
     }
 
     /// Reports a string without a closing quote. `is_fatal` is true if the string makes the READ fail, and the finding is
@@ -115,11 +118,11 @@ impl FileMessages<'_> {
         let name = entry.path().join("%");
         let message = format!("The string for '{name}' has no closing quote");
         let mut finding = Finding::new(&rules::NOT_A_VALUE_OF_ITS_TYPE, self.location(string), message);
-        finding.concerns(&name);
+        finding.add_subject(&name);
         if !is_fatal {
-            finding.lower(InputReason::RunawayString);
+            finding.lower_severity(InputReason::RunawayString);
         }
-        finding.help("close the string, and double any quote inside it");
+        finding.set_help("close the string, and double any quote inside it");
         finding
     }
 
@@ -128,9 +131,9 @@ impl FileMessages<'_> {
         let name = entry.path().join("%");
         let message = format!("The '/' in the value of '{name}' ends the group");
         let mut finding = Finding::new(&rules::NOT_A_VALUE_OF_ITS_TYPE, self.location(slash), message);
-        finding.concerns(&name);
-        finding.lower(InputReason::GroupCutShort);
-        finding.help("enclose a path in quotes, and write a fraction as a decimal number");
+        finding.add_subject(&name);
+        finding.lower_severity(InputReason::GroupCutShort);
+        finding.set_help("enclose a path in quotes, and write a fraction as a decimal number");
         finding
     }
 
@@ -140,9 +143,9 @@ impl FileMessages<'_> {
         let next = if end < self.text.bytes.len() { "the next group" } else { "the end of the file" };
         let message = format!("The namelist group '{}' is not closed before {next}", group.name.text);
         let mut finding = Finding::new(&rules::DATA_ENDS_EARLY, self.location(&(end..end + 1)), message);
-        finding.concerns(&group.name.text);
+        finding.add_subject(&group.name.text);
         finding.cite(self.location(&group.name.range), "the group begins here");
-        finding.help("end the group with '/'");
+        finding.set_help("end the group with '/'");
         finding
     }
 
@@ -151,11 +154,11 @@ impl FileMessages<'_> {
         let location = self.location(&group.name.range);
         let message = format!("No READ statement uses the namelist group '{}'", group.name.text);
         let mut finding = Finding::new(&rules::UNKNOWN_NAMELIST_GROUP, location.clone(), message);
-        finding.concerns(&group.name.text);
+        finding.add_subject(&group.name.text);
         if let Some(name) =
             nearest_name(&group.name.text, &mut catalogue.groups().iter().map(|candidate| candidate.name.as_str()))
         {
-            finding.replace(location, name);
+            finding.propose_replacement(location, name);
         }
         finding
     }
@@ -170,16 +173,16 @@ impl FileMessages<'_> {
         let message =
             format!("'{}' has no default, and the group '{}' does not set it", member.spelling, group.name.text);
         let mut finding = Finding::new(&rules::NAMELIST_VARIABLE_UNDEFINED, self.location(&group.name.range), message);
-        finding.concerns(&member.spelling);
-        finding.concerns(&group.name.text);
-        finding.remark(format!("The program uses the variable at {use_site}"));
+        finding.add_subject(&member.spelling);
+        finding.add_subject(&group.name.text);
+        finding.add_remark(format!("The program uses the variable at {use_site}"));
         finding
     }
 }
 
-fn with_read(mut finding: Finding, group: &NamelistGroup) -> Finding {
+fn with_read_location(mut finding: Finding, group: &NamelistGroup) -> Finding {
     if let Some(read) = group.reads.first() {
-        finding.record("read", &read.to_string());
+        finding.add_record("read", &read.to_string());
     }
     finding
 }

@@ -92,16 +92,16 @@ impl OutlineScanner<'_> {
     }
 
     /// Returns the offset of the first byte from `offset` on that fails a test, or the end of the text.
-    fn skip(self, offset: usize, test: fn(u8) -> bool) -> usize {
+    fn skip_while(self, offset: usize, test: fn(u8) -> bool) -> usize {
         offset + self.text.iter().skip(offset).take_while(|&&byte| test(byte)).count()
     }
 
     fn skip_blanks(self, offset: usize) -> usize {
-        self.skip(offset, is_blank)
+        self.skip_while(offset, is_blank)
     }
 
     fn line_end(self, offset: usize) -> usize {
-        self.skip(offset, |byte| byte != b'\n')
+        self.skip_while(offset, |byte| byte != b'\n')
     }
 
     fn starts_line(self, offset: usize) -> bool {
@@ -110,7 +110,8 @@ impl OutlineScanner<'_> {
 
     fn name(self, offset: usize) -> Option<OutlineName> {
         self.byte(offset).filter(|&byte| byte.is_ascii_alphabetic() || byte == b'_')?;
-        let range = offset..self.skip(offset, |byte| byte.is_ascii_alphanumeric() || byte == b'_' || byte == b'$');
+        let range =
+            offset..self.skip_while(offset, |byte| byte.is_ascii_alphanumeric() || byte == b'_' || byte == b'$');
         Some(OutlineName { text: String::from_utf8_lossy(&self.text[range.clone()]).to_ascii_lowercase(), range })
     }
 
@@ -156,7 +157,7 @@ impl OutlineScanner<'_> {
                 });
                 offset = end;
             } else {
-                let (end, unclosed_string) = self.value(offset);
+                let (end, unclosed_string) = self.value_end(offset);
                 if let Some(assignment) = assignments.last_mut() {
                     assignment.values.push(offset..end);
                     assignment.unclosed_string = assignment.unclosed_string.take().or(unclosed_string);
@@ -179,11 +180,11 @@ impl OutlineScanner<'_> {
             offset = self.skip_blanks(name.range.end);
             names.push(name);
             while self.byte(offset) == Some(b'(') {
-                let closing = self.skip(offset, |byte| !matches!(byte, b')' | b'=' | b'\n'));
+                let closing = self.skip_while(offset, |byte| !matches!(byte, b')' | b'=' | b'\n'));
                 offset = self.skip_blanks(closing + usize::from(self.byte(closing) == Some(b')')));
             }
             if self.byte(offset) != Some(b'%') {
-                let sign = self.skip(offset, |byte| byte.is_ascii_whitespace());
+                let sign = self.skip_while(offset, |byte| byte.is_ascii_whitespace());
                 return (self.byte(sign) == Some(b'=')).then_some((names, sign + 1));
             }
             offset += 1;
@@ -192,10 +193,10 @@ impl OutlineScanner<'_> {
 
     /// Returns the offset after the value that starts at `offset`. A value is at least one byte long. If the value is an
     /// unclosed string, also returns the string's range.
-    fn value(self, offset: usize) -> (usize, Option<Range<usize>>) {
-        let digits_end = self.skip(offset, |byte| byte.is_ascii_digit());
+    fn value_end(self, offset: usize) -> (usize, Option<Range<usize>>) {
+        let digits_end = self.skip_while(offset, |byte| byte.is_ascii_digit());
         let start = if digits_end > offset && self.byte(digits_end) == Some(b'*') { digits_end + 1 } else { offset };
-        let word_end = |from| self.skip(from, |byte| !ends_word(byte));
+        let word_end = |from| self.skip_while(from, |byte| !ends_word(byte));
         match self.byte(start) {
             Some(quote @ (b'\'' | b'"')) => match self.string_end(start, quote) {
                 Some(end) => (end, None),
@@ -206,7 +207,7 @@ impl OutlineScanner<'_> {
                     (end, Some(start..end))
                 }
             },
-            Some(b'(') => (word_end(self.skip(start, |byte| !matches!(byte, b')' | b'\n' | b'/'))), None),
+            Some(b'(') => (word_end(self.skip_while(start, |byte| !matches!(byte, b')' | b'\n' | b'/'))), None),
             _ => (word_end(start), None),
         }
     }

@@ -12,9 +12,9 @@ use super::catalogue::Catalogue;
 use super::group::NamelistGroup;
 use super::messages::FileMessages;
 use super::outline::{OutlineAssignment, OutlineGroup};
-use crate::check::FactKind;
+use crate::check::DataFaultKind;
 use crate::data::{
-    Cursor, DataPosition, GivenValue, GroupEnd, GroupRead, NamelistEvent, NamelistVariable, Scanned, read_group,
+    Cursor, DataPosition, GroupEnd, GroupRead, NamelistEvent, NamelistVariable, Scanned, SuppliedValue, read_group,
 };
 use crate::reasons::InputReason;
 
@@ -24,14 +24,14 @@ pub(super) struct GroupReading {
     /// The findings, each with the index of the assignment that it concerns. A fault before the first assignment has no
     /// index.
     pub faults: Vec<(Option<usize>, Finding)>,
-    pub values: Vec<GivenValue>,
+    pub values: Vec<SuppliedValue>,
     /// The number of values in the group that were skipped because their types are unknown.
     pub skipped_values: usize,
 }
 
 impl GroupReading {
     /// Returns the number of faults that make the READ fail.
-    pub(super) fn errors(&self) -> usize {
+    pub(super) fn error_count(&self) -> usize {
         self.faults.iter().filter(|(_, finding)| finding.severity == Severity::Error).count()
     }
 }
@@ -40,66 +40,66 @@ impl GroupReading {
 pub(super) struct GroupMatch<'m> {
     pub catalogue: &'m Catalogue,
     pub messages: FileMessages<'m>,
-    pub written: &'m OutlineGroup,
-    pub declared: &'m NamelistGroup,
+    pub occurrence: &'m OutlineGroup,
+    pub declaration: &'m NamelistGroup,
     pub decimal_comma: bool,
 }
 
 impl GroupMatch<'_> {
     /// Reads the group.
     pub(super) fn read(&self) -> GroupReading {
-        let variables = self.declared.variables();
+        let variables = self.declaration.variables();
         let mut interpretation = GroupReading::default();
         let mut copy = self.filtered_copy();
-        for assignment in self.written.assignments.iter().filter(|assignment| !self.is_checkable(assignment)) {
+        for assignment in self.occurrence.assignments.iter().filter(|assignment| !self.is_checkable(assignment)) {
             interpretation.skipped_values += assignment.values.len();
-            self.blank(&mut copy, &assignment.range);
+            self.blank_out(&mut copy, &assignment.range);
         }
         let mut closed_later = None;
-        for (index, assignment) in self.written.assignments.iter().enumerate() {
+        for (index, assignment) in self.occurrence.assignments.iter().enumerate() {
             let Some(string) = &assignment.unclosed_string else { continue };
             // The next quote may happen to close the string in a way that the runtime accepts.
             let outcome = self.scan(&copy, &variables, &mut |_| {});
-            let is_fatal = outcome.fails.is_some() || outcome.end != GroupEnd::Complete;
+            let is_fatal = outcome.io_condition.is_some() || outcome.end != GroupEnd::Complete;
             interpretation.faults.push((Some(index), self.messages.unclosed_string(assignment, string, is_fatal)));
-            self.blank(&mut copy, &assignment.range);
+            self.blank_out(&mut copy, &assignment.range);
             closed_later = closed_later.or((!is_fatal).then_some(index));
         }
         let line_ends = memchr::memchr_iter(b'\n', &copy).map(|line_feed| line_feed + 1);
         let line_starts: Vec<usize> = std::iter::once(0).chain(line_ends).collect();
         let offset = |position: DataPosition| {
             let line_start = line_starts.get(position.line as usize - 1).map_or(copy.len(), |start| *start);
-            (self.written.range.start + line_start + position.column as usize - 1).min(self.written.range.end)
+            (self.occurrence.range.start + line_start + position.column as usize - 1).min(self.occurrence.range.end)
         };
-        self.scan(&copy, &variables, &mut |event| self.record(&event, &variables, &offset, &mut interpretation));
+        self.scan(&copy, &variables, &mut |event| self.record_event(&event, &variables, &offset, &mut interpretation));
         // If the runtime accepts the string, the assignments after it may be part of the string.
         for (_, finding) in interpretation
             .faults
             .iter_mut()
             .filter(|(index, _)| closed_later.is_some_and(|string_index| *index > Some(string_index)))
         {
-            finding.lower(InputReason::InsideString);
+            finding.lower_severity(InputReason::InsideString);
         }
         interpretation
     }
 
     fn scan(&self, copy: &[u8], variables: &[NamelistVariable], on_event: &mut dyn FnMut(NamelistEvent)) -> GroupRead {
-        read_group(&mut Cursor::new(copy), &self.written.name.text, variables, self.decimal_comma, on_event)
+        read_group(&mut Cursor::new(copy), &self.occurrence.name.text, variables, self.decimal_comma, on_event)
     }
 
     /// Returns a copy of the group's text for the reader. `#` comments are replaced by blanks, as in a program that
     /// filters its input, and the group always ends with `/`.
     fn filtered_copy(&self) -> Vec<u8> {
-        let OutlineGroup { range, terminator, hash_comments, .. } = self.written;
+        let OutlineGroup { range, terminator, hash_comments, .. } = self.occurrence;
         let end = terminator.as_ref().map_or(range.end, |terminator| terminator.start);
         let mut copy = self.messages.text.bytes[range.start..end].to_vec();
-        hash_comments.iter().for_each(|comment| self.blank(&mut copy, comment));
+        hash_comments.iter().for_each(|comment| self.blank_out(&mut copy, comment));
         copy.extend_from_slice(if terminator.is_some() { b"/\n" } else { b"\n/\n" });
         copy
     }
 
-    fn blank(&self, copy: &mut [u8], range: &Range<usize>) {
-        let start = self.written.range.start;
+    fn blank_out(&self, copy: &mut [u8], range: &Range<usize>) {
+        let start = self.occurrence.range.start;
         copy[range.start - start..range.end - start]
             .iter_mut()
             .filter(|byte| **byte != b'\n')
@@ -110,9 +110,9 @@ impl GroupMatch<'_> {
     fn is_checkable(&self, assignment: &OutlineAssignment) -> bool {
         let path = assignment.path();
         let declared_prefix =
-            (1..=path.len()).rev().find_map(|length| Some((length, self.declared.member(&path[..length])?)));
+            (1..=path.len()).rev().find_map(|length| Some((length, self.declaration.member(&path[..length])?)));
         match declared_prefix {
-            None => !self.declared.is_open,
+            None => !self.declaration.may_be_incomplete,
             Some((length, member)) if length == path.len() => member.has_known_layout(),
             Some((_, member)) => member.data_type.is_some() || !member.components.is_empty(),
         }
@@ -120,14 +120,14 @@ impl GroupMatch<'_> {
 
     /// Records the value or the fault that the namelist reader reports. `offset` maps a position in the filtered copy
     /// of the group to an offset in the file.
-    fn record(
+    fn record_event(
         &self,
         event: &NamelistEvent,
         variables: &[NamelistVariable],
         offset: &dyn Fn(DataPosition) -> usize,
         interpretation: &mut GroupReading,
     ) {
-        let assignments = &self.written.assignments;
+        let assignments = &self.occurrence.assignments;
         let assignment_at = |file_offset: usize| {
             assignments.partition_point(|assignment| assignment.range.start <= file_offset).checked_sub(1)
         };
@@ -137,43 +137,45 @@ impl GroupMatch<'_> {
                 values.get(values.partition_point(|value| value.end <= start)).filter(|value| value.start <= start);
             start..value.map_or(start + length, |value| value.end)
         };
-        if let Some((fault_position, text, kind)) = FactKind::of_event(event, &self.declared.name, variables) {
+        if let Some((fault_position, text, kind)) = DataFaultKind::from_event(event, &self.declaration.name, variables)
+        {
             // Repeated values that are left over are noticed only after the separator, at the next assignment.
             let fault_offset = offset(fault_position);
             let index = assignment_at(if text.is_empty() { fault_offset.saturating_sub(1) } else { fault_offset });
             let assignment = index.map(|index| &assignments[index]);
             let finding = match (&kind, assignment) {
-                (FactKind::UnknownName(..), Some(assignment)) if assignment.range.start == fault_offset => {
-                    self.messages.unknown_variable(self.catalogue, self.declared, assignment)
+                (DataFaultKind::UnknownName(..), Some(assignment)) if assignment.range.start == fault_offset => {
+                    self.messages.unknown_variable(self.catalogue, self.declaration, assignment)
                 }
-                (FactKind::Subscript(_, true), Some(OutlineAssignment { values, .. })) if text.is_empty() => {
+                (DataFaultKind::Subscript(_, true), Some(OutlineAssignment { values, .. })) if text.is_empty() => {
                     let repeated = values
                         .iter()
                         .rfind(|value| value.start < fault_offset)
                         .map_or(fault_offset..fault_offset, Range::clone);
-                    self.messages.fault(self.declared, &kind, &repeated, Some(&text))
+                    self.messages.fault(self.declaration, &kind, &repeated, Some(&text))
                 }
-                _ => self.messages.fault(self.declared, &kind, &range_at(fault_offset, text.len()), Some(&text)),
+                _ => self.messages.fault(self.declaration, &kind, &range_at(fault_offset, text.len()), Some(&text)),
             };
             interpretation.faults.push((index, finding));
         } else if let NamelistEvent::Ignored(variable, fault) = event {
-            let range = range_at(offset(fault.place), fault.text.len());
-            let finding = self.messages.ignored_value(self.declared, &variables[*variable], &range);
+            let range = range_at(offset(fault.position), fault.text.len());
+            let finding = self.messages.ignored_value(self.declaration, &variables[*variable], &range);
             interpretation.faults.push((assignment_at(range.start), finding));
         } else if let NamelistEvent::Value(element, Scanned::Value(field)) = event {
-            let (variable, range) = (&variables[element.variable], range_at(offset(field.place), 0));
+            let (variable, range) = (&variables[element.variable], range_at(offset(field.position), 0));
             let index = assignment_at(range.start);
             let position = self.messages.position(range.start);
-            if field.loss.is_some() && interpretation.values.last().is_none_or(|previous| previous.place != position) {
-                let kind = FactKind::Overflows(variable.name.clone(), Some(variable.data_type), false);
-                interpretation.faults.push((index, self.messages.fault(self.declared, &kind, &range, None)));
+            if field.loss.is_some() && interpretation.values.last().is_none_or(|previous| previous.position != position)
+            {
+                let kind = DataFaultKind::Overflows(variable.name.clone(), Some(variable.data_type), false);
+                interpretation.faults.push((index, self.messages.fault(self.declaration, &kind, &range, None)));
             }
-            interpretation.values.push(GivenValue {
+            interpretation.values.push(SuppliedValue {
                 name: variable.name.clone(),
-                number: element.number,
+                element_index: element.element_index,
                 substring: element.substring,
                 value: field.value.clone(),
-                place: position,
+                position,
                 range,
             });
         }

@@ -9,7 +9,7 @@ use serde_json::{Map, Value, json};
 
 use super::catalogue::Catalogue;
 use super::group::{GroupMember, NamelistGroup};
-use super::table::origin;
+use super::table::origin_text;
 use crate::expression::DataType;
 
 /// Builds the JSON Schema for the namelist files of a project.
@@ -33,8 +33,8 @@ pub fn reference_schema(catalogue: &Catalogue) -> Value {
 fn group_schema(group: &NamelistGroup) -> Value {
     let required = group.members.iter().filter(|member| member.required_by.is_some());
     let mut schema = object_schema(&group.members);
-    schema["description"] = capitalised(&origin(group)).into();
-    schema["additionalProperties"] = group.is_open.into();
+    schema["description"] = capitalised(&origin_text(group)).into();
+    schema["additionalProperties"] = group.may_be_incomplete.into();
     schema["required"] = required.map(|member| member.name.as_str()).collect();
     schema
 }

@@ -20,7 +20,7 @@ struct ReferenceRow<'m> {
 pub fn reference_text(catalogue: &Catalogue) -> String {
     let mut text = String::new();
     for group in catalogue.groups() {
-        let _ = writeln!(text, "{}&{}  {}", if text.is_empty() { "" } else { "\n" }, group.name, origin(group));
+        let _ = writeln!(text, "{}&{}  {}", if text.is_empty() { "" } else { "\n" }, group.name, origin_text(group));
         let rows = rows(group);
         let width = |column: usize| {
             let widths = rows.iter().map(|row| row.cells[column].chars().count());
@@ -44,7 +44,7 @@ pub fn reference_markdown(catalogue: &Catalogue) -> String {
     let code = |text: &String| if text.is_empty() { String::new() } else { format!("`{}`", escaped(text)) };
     let mut text = "# Namelist groups\n".to_owned();
     for group in catalogue.groups() {
-        let _ = writeln!(text, "\n## `&{}`\n\nThis group is {}.\n", group.name, origin(group));
+        let _ = writeln!(text, "\n## `&{}`\n\nThis group is {}.\n", group.name, origin_text(group));
         text.push_str("| variable | type | default | description | conditions |\n|---|---|---|---|---|\n");
         for ReferenceRow { cells, member } in rows(group) {
             let comment = escaped(&member.comment).replace('<', "\\<").replace('*', "\\*");
@@ -61,20 +61,20 @@ pub fn reference_markdown(catalogue: &Catalogue) -> String {
 }
 
 /// Describes where a group is declared and read.
-pub(super) fn origin(group: &NamelistGroup) -> String {
+pub(super) fn origin_text(group: &NamelistGroup) -> String {
     let reads: Vec<String> = group.reads.iter().map(ToString::to_string).collect();
     format!("declared at {}, read at {}", group.declaration, reads.join(", "))
 }
 
 fn rows(group: &NamelistGroup) -> Vec<ReferenceRow<'_>> {
-    fn add<'m>(prefix: &str, member: &'m GroupMember, rows: &mut Vec<ReferenceRow<'m>>) {
+    fn add_rows<'m>(prefix: &str, member: &'m GroupMember, rows: &mut Vec<ReferenceRow<'m>>) {
         let name = format!("{prefix}{}", member.spelling);
         let required = member.required_by.as_ref().map(|_| "(required)".to_owned());
         let default = member.default.clone().or(required).unwrap_or_default();
         rows.push(ReferenceRow { cells: [name.clone(), member.full_type(), default], member });
-        member.components.iter().for_each(|component| add(&format!("{name}%"), component, rows));
+        member.components.iter().for_each(|component| add_rows(&format!("{name}%"), component, rows));
     }
     let mut rows = Vec::new();
-    group.members.iter().for_each(|member| add("", member, &mut rows));
+    group.members.iter().for_each(|member| add_rows("", member, &mut rows));
     rows
 }

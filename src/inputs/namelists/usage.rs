@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use super::group::CodeRange;
 use super::key::EntityKey;
-use super::order::certain_from;
+use super::order::certainly_executed_from;
 
 /// A use that is certainly executed: the name in the variable's [`EntityKey`], and the location of the use.
 pub(super) type CertainUse = (String, CodeRange);
@@ -23,7 +23,7 @@ pub(super) type CertainUse = (String, CodeRange);
 pub(super) struct FileUsage {
     /// The module variables and group members that the file may define, by their qualified names. A name is unqualified
     /// if its declaration is unknown.
-    pub defined: FxHashSet<String>,
+    pub defined_variables: FxHashSet<String>,
     procedures: Vec<ProcedureUsage>,
 }
 
@@ -46,7 +46,7 @@ impl FileUsage {
         for (id, statement) in tree.statements.iter_enumerated() {
             if let StatementKind::Unparsed(_) = statement.kind {
                 let text = String::from_utf8_lossy(tree.source.texts.bytes(statement.span)).to_ascii_lowercase();
-                usage.defined.extend(
+                usage.defined_variables.extend(
                     text.split(|character: char| !character.is_alphanumeric() && character != '_').map(str::to_owned),
                 );
             }
@@ -55,21 +55,21 @@ impl FileUsage {
         for &id in &symbols {
             let symbol = resolved.symbol(id);
             if symbol.is_doubtful || matches!(symbol.kind, SymbolKind::Unknown) {
-                usage.defined.insert(tree.names.text(symbol.name).to_owned());
+                usage.defined_variables.insert(tree.names.text(symbol.name).to_owned());
             } else if symbol.use_associated || members.contains(&id) {
-                usage.defined.extend(EntityKey::of_symbol(view, id).map(|key| key.name));
+                usage.defined_variables.extend(EntityKey::for_symbol(view, id).map(|key| key.name));
             }
         }
         // Code in another preprocessor branch is not certainly executed.
         let units = if view.configuration().is_primary() { tree.executable_units() } else { Vec::new() };
         for unit in units {
-            let certain_statements = certain_from(tree, tree.units[unit].first);
+            let certain_statements = certainly_executed_from(tree, tree.units[unit].first);
             let name = tree.unit_name(unit).filter(|_| tree.units[unit].kind != UnitKind::MainProgram);
             let is_wanted = |symbol| resolved.symbol(symbol).use_associated && !symbols.contains(&symbol);
             usage.procedures.push(ProcedureUsage {
                 name: name.map(|name| tree.names.text(name).to_owned()),
-                calls: certain_statements.iter().filter_map(|&id| callee(view, id)).collect(),
-                uses: uses(view, &certain_statements, &is_wanted),
+                calls: certain_statements.iter().filter_map(|&id| unconditional_callee(view, id)).collect(),
+                uses: first_uses(view, &certain_statements, &is_wanted),
             });
         }
         usage
@@ -78,8 +78,8 @@ impl FileUsage {
 
 /// The variables that a project may define, and the uses of variables that it certainly executes.
 pub(super) struct ProgramUsage<'f> {
-    defined: FxHashSet<&'f str>,
-    used: FxHashMap<&'f str, &'f CodeRange>,
+    defined_variables: FxHashSet<&'f str>,
+    first_uses: FxHashMap<&'f str, &'f CodeRange>,
 }
 
 impl<'f> ProgramUsage<'f> {
@@ -102,25 +102,27 @@ impl<'f> ProgramUsage<'f> {
             pending.extend(procedure.calls.iter().rev().filter_map(|callee| by_name.remove(callee.as_str())?));
         }
         ProgramUsage {
-            defined: files.iter().flat_map(|file| &file.defined).map(String::as_str).collect(),
-            used: first_uses,
+            defined_variables: files.iter().flat_map(|file| &file.defined_variables).map(String::as_str).collect(),
+            first_uses,
         }
     }
 
     /// Returns a use of `variable` that is certainly executed, provided that only a namelist READ may define the
     /// variable. `after_read` lists the uses that certainly follow that READ.
     pub(super) fn undefined_use(&self, variable: &EntityKey, after_read: &[CertainUse]) -> Option<CodeRange> {
-        if self.defined.contains(variable.name.as_str()) || self.defined.contains(variable.last_name()) {
+        if self.defined_variables.contains(variable.name.as_str())
+            || self.defined_variables.contains(variable.last_name())
+        {
             return None;
         }
         let nearest = after_read.iter().find(|(name, _)| *name == variable.name).map(|(_, range)| range);
-        nearest.or(self.used.get(variable.name.as_str()).copied()).cloned()
+        nearest.or(self.first_uses.get(variable.name.as_str()).copied()).cloned()
     }
 }
 
 /// Returns the first use of each wanted variable in the given statements. Output statements are ignored, because
 /// programs echo settings that they do not use. Statements in which one operand may guard another are ignored too.
-pub(super) fn uses(
+pub(super) fn first_uses(
     view: &FileView<'_>,
     statements: &[StatementId],
     is_wanted: &dyn Fn(SymbolId) -> bool,
@@ -139,7 +141,7 @@ pub(super) fn uses(
             };
             if matches!(resolved.symbol(symbol).kind, SymbolKind::Variable) && seen.insert(symbol) {
                 let range = CodeRange::new(view.texts(), name.span);
-                uses.extend(EntityKey::of_symbol(view, symbol).map(|key| (key.name, range)));
+                uses.extend(EntityKey::for_symbol(view, symbol).map(|key| (key.name, range)));
             }
         });
     }
@@ -166,7 +168,7 @@ fn may_skip_operands(view: &FileView<'_>, id: StatementId) -> bool {
 }
 
 /// Returns the name of the subroutine that a statement calls unconditionally.
-fn callee(view: &FileView<'_>, id: StatementId) -> Option<String> {
+fn unconditional_callee(view: &FileView<'_>, id: StatementId) -> Option<String> {
     let StatementKind::Call { procedure } = &view.tree().statements[id].kind else { return None };
     let [part] = procedure.parts.as_slice() else { return None };
     let symbol = view.names().symbol_at(id, part.name.name).filter(|&symbol| !view.names().symbol(symbol).is_dummy)?;
@@ -183,13 +185,13 @@ fn add_definitions(view: &FileView<'_>, id: StatementId, defined: &mut FxHashSet
         let initialised = declaration.entities.iter().filter(|entity| entity.initial.is_some());
         defined.extend(initialised.filter_map(|entity| resolved.symbol_at(id, entity.name.name)));
     }
-    let is_broadcast = matches!(kind.executed(), StatementKind::Call { procedure } if {
+    let is_broadcast = matches!(kind.executed_statement(), StatementKind::Call { procedure } if {
         let name = tree.names.text(procedure.parts[0].name.name);
         name.contains("bcast") || name.contains("broadcast")
     });
     let mut define = |reference: &Reference| defined.extend(resolved.symbol_at(id, reference.parts[0].name.name));
     walk_references(&tree.names, kind, &mut |reference, access| {
-        let may_define = access.is_of_variable() || matches!(access, Access::OutputUnit | Access::Selector);
+        let may_define = access.requires_variable() || matches!(access, Access::OutputUnit | Access::Selector);
         if (may_define && access != Access::Allocated) || (access == Access::Argument && !is_broadcast) {
             define(reference);
         }

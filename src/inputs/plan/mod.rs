@@ -6,5 +6,5 @@ mod text;
 
 pub(super) use slice::slice;
 pub use steps::*;
-pub(super) use text::place;
-pub use text::{is_known, plan_text, reads_nothing};
+pub(super) use text::site_text;
+pub use text::{is_complete, plan_text, reads_nothing};

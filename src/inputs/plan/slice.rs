@@ -3,95 +3,99 @@
 use rustc_hash::FxHashSet;
 
 use super::steps::{Branch, PlanItem, PlannedForm, ReadStep, Repeat, Step};
-use crate::code::variable_of;
+use crate::code::base_variable;
 use crate::expression::{DataExpression, DataVariableId};
 
 /// The variables whose values affect how the program reads its input.
-type Wanted = FxHashSet<DataVariableId>;
+type RelevantVariables = FxHashSet<DataVariableId>;
 
 /// Removes the plan steps that do not affect how the program reads its input.
 pub(crate) fn slice(steps: &mut Vec<Step>) {
     prune(steps);
-    keep(steps, &mut Wanted::default());
-    forget_once(steps, &mut Wanted::default());
+    retain_relevant(steps, &mut RelevantVariables::default());
+    remove_repeated_forgets(steps, &mut RelevantVariables::default());
     prune(steps);
 }
 
-fn mention(expression: &DataExpression, live_variables: &mut Wanted) {
-    expression.variables(&mut |variable| {
+fn mark_expression(expression: &DataExpression, live_variables: &mut RelevantVariables) {
+    expression.for_each_variable(&mut |variable| {
         live_variables.insert(variable);
     });
 }
 
 /// Adds to `live_variables` the variables that the steps use to compute the variables already in `live_variables`. Returns whether any
 /// step must stay in the reading plan.
-fn want_all(steps: &[Step], live_variables: &mut Wanted) -> bool {
+fn mark_steps(steps: &[Step], live_variables: &mut RelevantVariables) -> bool {
     let mut is_needed = false;
     for step in steps.iter().rev() {
         let has_parts = step
-            .parts()
+            .nested_steps()
             .into_iter()
-            .fold(false, |has_needed_part, part| want_all(part, live_variables) | has_needed_part);
-        is_needed |= want(step, has_parts, live_variables);
+            .fold(false, |has_needed_part, part| mark_steps(part, live_variables) | has_needed_part);
+        is_needed |= mark_step(step, has_parts, live_variables);
     }
     is_needed
 }
 
-/// Like `want_all`, for one step without its nested steps. `has_parts` is true if a nested step must stay in the
+/// Like `mark_steps`, for one step without its nested steps. `has_parts` is true if a nested step must stay in the
 /// reading plan.
-fn want(step: &Step, has_parts: bool, live_variables: &mut Wanted) -> bool {
+fn mark_step(step: &Step, has_parts: bool, live_variables: &mut RelevantVariables) -> bool {
     match step {
-        Step::Read(read) => want_read(read, live_variables),
-        Step::Set(target, value) if variable_of(target).is_some_and(|variable| live_variables.contains(&variable)) => {
-            mention(target, live_variables);
-            mention(value, live_variables);
+        Step::Read(read) => mark_read(read, live_variables),
+        Step::Set(target, value)
+            if base_variable(target).is_some_and(|variable| live_variables.contains(&variable)) =>
+        {
+            mark_expression(target, live_variables);
+            mark_expression(value, live_variables);
         }
         Step::Allocate(variable, bounds) if live_variables.contains(variable) => {
-            bounds.iter().flatten().for_each(|bound| mention(bound, live_variables))
+            bounds.iter().flatten().for_each(|bound| mark_expression(bound, live_variables))
         }
-        Step::Either(branches) if has_parts => branches.iter().for_each(|branch| mention(&branch.when, live_variables)),
+        Step::Either(branches) if has_parts => {
+            branches.iter().for_each(|branch| mark_expression(&branch.when, live_variables))
+        }
         Step::Set(..) | Step::Allocate(..) | Step::Either(_) => return false,
         Step::Forget(variables) => return variables.iter().any(|variable| live_variables.contains(variable)),
         Step::Repeat(repeat) => {
             if let Some(count) = &repeat.count {
-                mention(&count.lower, live_variables);
-                mention(&count.upper, live_variables);
+                mark_expression(&count.lower, live_variables);
+                mark_expression(&count.upper, live_variables);
             }
         }
-        Step::Exit(condition, _) | Step::Cycle(condition, _) => mention(condition, live_variables),
+        Step::Exit(condition, _) | Step::Cycle(condition, _) => mark_expression(condition, live_variables),
         Step::Block(_) | Step::Rewind(_) | Step::Back(_) | Step::Move(_) | Step::Reopen(_) | Step::Lost(_) => {}
     }
     true
 }
 
-fn want_read(read: &ReadStep, live_variables: &mut Wanted) {
-    read.needs.iter().for_each(|requirement| mention(&requirement.condition, live_variables));
-    read.items.iter().for_each(|item| want_item(item, live_variables));
+fn mark_read(read: &ReadStep, live_variables: &mut RelevantVariables) {
+    read.needs.iter().for_each(|requirement| mark_expression(&requirement.condition, live_variables));
+    read.items.iter().for_each(|item| mark_item(item, live_variables));
     if let PlannedForm::Namelist(_, variables) = &read.form {
         live_variables.extend(variables.iter().map(|member| member.variable));
     }
 }
 
-fn want_item(item: &PlanItem, live_variables: &mut Wanted) {
+fn mark_item(item: &PlanItem, live_variables: &mut RelevantVariables) {
     match item {
-        PlanItem::Value(reference, _) => mention(reference, live_variables),
+        PlanItem::Value(reference, _) => mark_expression(reference, live_variables),
         PlanItem::Loop(_, lower, upper, step, items) => {
-            [lower, upper, step].into_iter().for_each(|expression| mention(expression, live_variables));
-            items.iter().for_each(|item| want_item(item, live_variables));
+            [lower, upper, step].into_iter().for_each(|expression| mark_expression(expression, live_variables));
+            items.iter().for_each(|item| mark_item(item, live_variables));
         }
         PlanItem::Unknown(_) => {}
     }
 }
 
 /// Removes each plan step that defines no variable needed by a later step. The steps are visited in reverse order.
-fn keep(steps: &mut Vec<Step>, live_variables: &mut Wanted) {
+fn retain_relevant(steps: &mut Vec<Step>, live_variables: &mut RelevantVariables) {
     steps.reverse();
     steps.retain_mut(|step| {
         match step {
             // Each iteration can follow any other.
             Step::Repeat(repeat) => loop {
                 let before = live_variables.len();
-                want_all(&repeat.of, live_variables);
+                mark_steps(&repeat.of, live_variables);
                 if live_variables.len() == before {
                     break;
                 }
@@ -99,39 +103,41 @@ fn keep(steps: &mut Vec<Step>, live_variables: &mut Wanted) {
             Step::Forget(variables) => variables.retain(|variable| live_variables.contains(variable)),
             _ => {}
         }
-        step.parts_mut().into_iter().for_each(|part| keep(part, live_variables));
-        want(step, step.parts().iter().any(|part| !part.is_empty()), live_variables)
+        step.nested_steps_mut().into_iter().for_each(|part| retain_relevant(part, live_variables));
+        mark_step(step, step.nested_steps().iter().any(|part| !part.is_empty()), live_variables)
     });
     steps.reverse();
 }
 
 /// Removes from each `Step::Forget` the variables that are already unknown.
-fn forget_once(steps: &mut Vec<Step>, known_variables: &mut Wanted) {
+fn remove_repeated_forgets(steps: &mut Vec<Step>, known_variables: &mut RelevantVariables) {
     steps.retain_mut(|step| {
         if let Step::Forget(variables) = step {
             variables.retain(|variable| known_variables.remove(variable));
             return !variables.is_empty();
         }
         add_defined(step, known_variables);
-        step.parts_mut().into_iter().for_each(|part| forget_once(part, &mut known_variables.clone()));
+        step.nested_steps_mut()
+            .into_iter()
+            .for_each(|part| remove_repeated_forgets(part, &mut known_variables.clone()));
         true
     });
 }
 
 /// Adds to `definitions` the variables that a plan step or its nested steps may define. The result is an over-approximation.
-fn add_defined(step: &Step, definitions: &mut Wanted) {
+fn add_defined(step: &Step, definitions: &mut RelevantVariables) {
     match step {
-        Step::Set(target, _) => definitions.extend(variable_of(target)),
-        Step::Read(read) => want_read(read, definitions),
+        Step::Set(target, _) => definitions.extend(base_variable(target)),
+        Step::Read(read) => mark_read(read, definitions),
         Step::Repeat(repeat) => definitions.extend(repeat.count.as_ref().map(|count| count.variable)),
         _ => {}
     }
-    step.parts().into_iter().flatten().for_each(|step| add_defined(step, definitions));
+    step.nested_steps().into_iter().flatten().for_each(|step| add_defined(step, definitions));
 }
 
 /// Converts a branch that contains only an `Exit` or a `Cycle` to a single conditional jump. Returns `None` for any
 /// other step.
-fn only_jump(step: &Step) -> Option<Step> {
+fn as_conditional_jump(step: &Step) -> Option<Step> {
     let Step::Either(branches) = step else { return None };
     let [Branch { when: condition, of: body }] = branches.as_slice() else { return None };
     match body.as_slice() {
@@ -153,7 +159,7 @@ fn drop_last_jump(steps: &mut Vec<Step>, is_idle: fn(&Step) -> bool) {
 /// Removes empty branches, and the unreachable steps after a jump.
 fn prune(steps: &mut Vec<Step>) {
     for step in steps.iter_mut() {
-        step.parts_mut().into_iter().for_each(prune);
+        step.nested_steps_mut().into_iter().for_each(prune);
         match step {
             Step::Repeat(Repeat { of: body, .. }) => drop_last_jump(body, |step| matches!(step, Step::Cycle(_, 1))),
             Step::Block(body) => drop_last_jump(body, |step| matches!(step, Step::Exit(_, 1))),
@@ -162,7 +168,7 @@ fn prune(steps: &mut Vec<Step>) {
         }
     }
     for step in steps.iter_mut() {
-        if let Some(jump) = only_jump(step) {
+        if let Some(jump) = as_conditional_jump(step) {
             *step = jump;
         }
     }

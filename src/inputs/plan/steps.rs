@@ -122,7 +122,7 @@ impl Step {
     }
 
     /// Returns the nested steps.
-    pub fn parts(&self) -> Vec<&[Step]> {
+    pub fn nested_steps(&self) -> Vec<&[Step]> {
         match self {
             Step::Read(read) => {
                 let handlers = [&read.end, &read.error].into_iter().flatten();
@@ -145,7 +145,7 @@ impl Step {
     }
 
     /// Returns the nested steps for modification.
-    pub fn parts_mut(&mut self) -> Vec<&mut Vec<Step>> {
+    pub fn nested_steps_mut(&mut self) -> Vec<&mut Vec<Step>> {
         match self {
             Step::Read(read) => {
                 let handlers = [&mut read.end, &mut read.error].into_iter().flatten();
@@ -323,10 +323,10 @@ pub struct PlanNeed {
 #[cfg(all(test, feature = "schema"))]
 mod tests {
     use super::Plan;
-    use camfort_diagnostics::documented::{assert_made_from, schema_of};
+    use camfort_diagnostics::documented::{assert_up_to_date, schema_of};
 
     #[test]
     fn the_schema_is_documented() {
-        assert_made_from("schemas/inputs.schema.json", &schema_of::<Plan>());
+        assert_up_to_date("schemas/inputs.schema.json", &schema_of::<Plan>());
     }
 }

@@ -5,8 +5,8 @@ use std::fmt::Write;
 use rustc_hash::FxHashSet;
 
 use super::steps::*;
-use crate::code::variable_of;
-use crate::expression::{DataExpression, DataOperator, DataVariableId, Value, text};
+use crate::code::base_variable;
+use crate::expression::{DataExpression, DataOperator, DataVariableId, Value, expression_text};
 
 /// Formats a reading plan as text, with one section for each input file.
 pub fn plan_text(plan: &Plan) -> String {
@@ -14,11 +14,12 @@ pub fn plan_text(plan: &Plan) -> String {
     for (index, file) in plan.files.iter().enumerate() {
         let mut variables = FxHashSet::default();
         add_variables(&plan.steps, index, &mut variables);
-        let mut lines = PlanWriter { plan, file: index, variables, is_begun: false, out: String::new(), depth: 1 };
-        if file.is_scratch || !lines.reads(&plan.steps) {
+        let mut lines =
+            PlanWriter { plan, file: index, variables, may_have_read: false, output: String::new(), depth: 1 };
+        if file.is_scratch || !lines.reads_file(&plan.steps) {
             continue;
         }
-        lines.steps(&plan.steps, false);
+        lines.write_steps(&plan.steps, false);
         let name = match (&file.name, &file.expression) {
             (Some(name), _) => format!(", '{name}'"),
             (None, Some(expression)) => format!(", {expression}"),
@@ -30,39 +31,44 @@ pub fn plan_text(plan: &Plan) -> String {
             unit => format!("unit {unit}"),
         };
         let _ = writeln!(out, "{unit}{name}");
-        out.push_str(&lines.out);
+        out.push_str(&lines.output);
     }
     if out.is_empty() {
-        out = match first_lost(&plan.steps) {
-            Some(site) => format!("the input is unknown: cannot analyse {}\n", place(plan, site)),
+        out = match first_lost_site(&plan.steps) {
+            Some(site) => format!("the input is unknown: cannot analyse {}\n", site_text(plan, site)),
             None => "nothing is read\n".to_owned(),
         };
-        not_given(plan, &mut out);
+        write_missing_procedures(plan, &mut out);
     }
     out
 }
 
 /// The maximum number of missing procedures that the text lists by name.
-const MAX_NAMED: usize = 8;
+const MAX_LISTED_PROCEDURES: usize = 8;
 
 /// Lists the called procedures whose source is not among the analysed files.
-fn not_given(plan: &Plan, out: &mut String) {
+fn write_missing_procedures(plan: &Plan, out: &mut String) {
     let (names, count) = (&plan.not_given, plan.not_given.len());
     if count == 0 {
         return;
     }
-    let suffix = if count > MAX_NAMED { format!(" and {} more", count - MAX_NAMED) } else { String::new() };
-    let _ = writeln!(out, "  procedures without source: {}{suffix}", names[..count.min(MAX_NAMED)].join(", "));
+    let suffix = if count > MAX_LISTED_PROCEDURES {
+        format!(" and {} more", count - MAX_LISTED_PROCEDURES)
+    } else {
+        String::new()
+    };
+    let _ =
+        writeln!(out, "  procedures without source: {}{suffix}", names[..count.min(MAX_LISTED_PROCEDURES)].join(", "));
 }
 
 /// Returns whether any step, including nested ones, satisfies a predicate.
-fn any(steps: &[Step], predicate: &dyn Fn(&Step) -> bool) -> bool {
-    steps.iter().any(|step| predicate(step) || step.parts().into_iter().any(|steps| any(steps, predicate)))
+fn any_step(steps: &[Step], predicate: &dyn Fn(&Step) -> bool) -> bool {
+    steps.iter().any(|step| predicate(step) || step.nested_steps().into_iter().any(|steps| any_step(steps, predicate)))
 }
 
 /// The maximum number of consecutive conditional exits that are printed individually. The limit applies to exits that
 /// do not depend on the file's content. For a longer sequence, only the number of exits is printed.
-const MAX_ENDS: usize = 2;
+const MAX_PRINTED_EXITS: usize = 2;
 
 /// Adds to `read_variables` the variables that the steps read from the input file `file`.
 fn add_variables(steps: &[Step], file: usize, read_variables: &mut FxHashSet<DataVariableId>) {
@@ -75,47 +81,51 @@ fn add_variables(steps: &[Step], file: usize, read_variables: &mut FxHashSet<Dat
                 read_variables.extend(variables.iter().map(|member| member.variable));
             }
         }
-        step.parts().into_iter().for_each(|steps| add_variables(steps, file, read_variables));
+        step.nested_steps().into_iter().for_each(|steps| add_variables(steps, file, read_variables));
     }
 }
 
 fn add_item(item: &PlanItem, read_variables: &mut FxHashSet<DataVariableId>) {
     match item {
-        PlanItem::Value(reference, _) => read_variables.extend(variable_of(reference)),
+        PlanItem::Value(reference, _) => read_variables.extend(base_variable(reference)),
         PlanItem::Loop(.., items) => items.iter().for_each(|item| add_item(item, read_variables)),
         PlanItem::Unknown(_) => {}
     }
 }
 
 /// Formats a source location as `file:line`.
-pub(crate) fn place(plan: &Plan, site: PlanSite) -> String {
+pub(crate) fn site_text(plan: &Plan, site: PlanSite) -> String {
     let source = plan.sources.get(site.source as usize).map_or("?", String::as_str);
     format!("{source}:{}", site.line)
 }
 
 /// Returns whether a program is known to read nothing.
 pub fn reads_nothing(plan: &Plan) -> bool {
-    !any(&plan.steps, &|step| matches!(step, Step::Read(_) | Step::Lost(_)))
+    !any_step(&plan.steps, &|step| matches!(step, Step::Read(_) | Step::Lost(_)))
 }
 
 /// Returns whether the reading plan describes all of the program's input.
-pub fn is_known(plan: &Plan) -> bool {
-    !has_lost(&plan.steps)
+pub fn is_complete(plan: &Plan) -> bool {
+    !has_lost_step(&plan.steps)
 }
 
-fn has_lost(steps: &[Step]) -> bool {
-    first_lost(steps).is_some()
+fn has_lost_step(steps: &[Step]) -> bool {
+    first_lost_site(steps).is_some()
 }
 
 /// Returns the location of the first `Step::Lost`, after which the program's input is unknown.
-fn first_lost(steps: &[Step]) -> Option<PlanSite> {
+fn first_lost_site(steps: &[Step]) -> Option<PlanSite> {
     steps.iter().find_map(|step| {
-        if let Step::Lost(site) = step { Some(*site) } else { step.parts().into_iter().find_map(first_lost) }
+        if let Step::Lost(site) = step {
+            Some(*site)
+        } else {
+            step.nested_steps().into_iter().find_map(first_lost_site)
+        }
     })
 }
 
 /// Returns whether two conditions require different values of the same expression.
-fn excludes(left: &DataExpression, right: &DataExpression) -> bool {
+fn are_exclusive(left: &DataExpression, right: &DataExpression) -> bool {
     let values = |condition: &DataExpression| -> Option<Vec<(DataExpression, Value)>> {
         let parts =
             if let DataExpression::Or(parts) = condition { parts.as_slice() } else { std::slice::from_ref(condition) };
@@ -140,42 +150,42 @@ struct PlanWriter<'p> {
     /// The variables that are read from the input file being printed.
     variables: FxHashSet<DataVariableId>,
     /// Whether an earlier step may have read from the input file being printed.
-    is_begun: bool,
-    out: String,
+    may_have_read: bool,
+    output: String,
     depth: usize,
 }
 
 impl PlanWriter<'_> {
-    fn line(&mut self, text: &str) {
-        let _ = writeln!(self.out, "{:width$}{text}", "", width = 2 * self.depth);
+    fn write_line(&mut self, text: &str) {
+        let _ = writeln!(self.output, "{:width$}{text}", "", width = 2 * self.depth);
     }
 
     /// Adds a line to the output, unless it repeats the previous line.
-    fn once(&mut self, text: &str) {
-        if !self.out.trim_end().ends_with(text) {
-            self.line(text);
+    fn write_line_once(&mut self, text: &str) {
+        if !self.output.trim_end().ends_with(text) {
+            self.write_line(text);
         }
     }
 
     /// Returns whether a plan step reads nothing from the input file being printed, but may leave the position in that
     /// file unknown.
-    fn only_moves(&self, step: &Step) -> bool {
+    fn only_moves_position(&self, step: &Step) -> bool {
         let steps = std::slice::from_ref(step);
-        !self.reads(steps) && any(steps, &|step| matches!(step, Step::Move(file) if *file == self.file))
+        !self.reads_file(steps) && any_step(steps, &|step| matches!(step, Step::Move(file) if *file == self.file))
     }
 
-    fn text(&self, expression: &DataExpression) -> String {
-        text(expression, &self.plan.variables, true)
+    fn expression_text(&self, expression: &DataExpression) -> String {
+        expression_text(expression, &self.plan.variables, true)
     }
 
     /// Returns whether any of the plan steps reads the input file being printed.
-    fn reads(&self, steps: &[Step]) -> bool {
-        any(steps, &|step| matches!(step, Step::Read(read) if read.file == self.file))
+    fn reads_file(&self, steps: &[Step]) -> bool {
+        any_step(steps, &|step| matches!(step, Step::Read(read) if read.file == self.file))
     }
 
     /// Returns whether any of the plan steps is relevant to the input file being printed.
-    fn concerns(&self, steps: &[Step]) -> bool {
-        any(steps, &|step| match step {
+    fn concerns_file(&self, steps: &[Step]) -> bool {
+        any_step(steps, &|step| match step {
             Step::Read(read) => read.file == self.file,
             Step::Rewind(file) | Step::Back(file) | Step::Move(file) | Step::Reopen(file) => *file == self.file,
             _ => false,
@@ -183,56 +193,59 @@ impl PlanWriter<'_> {
     }
 
     /// Prints plan steps. `has_later_input` is true if a later step is relevant to the input file being printed.
-    fn steps(&mut self, steps: &[Step], has_later_input: bool) {
-        let last = steps.iter().rposition(|step| self.concerns(std::slice::from_ref(step)));
+    fn write_steps(&mut self, steps: &[Step], has_later_input: bool) {
+        let last = steps.iter().rposition(|step| self.concerns_file(std::slice::from_ref(step)));
         let (mut scan_end, mut skipped) = (0, 0);
         for (index, step) in steps.iter().enumerate() {
             let has_later_input = has_later_input || last.is_some_and(|last| index < last);
             if has_later_input && index >= scan_end {
-                let counts: Vec<usize> = steps[index..].iter().map_while(|step| self.jumps_otherwise(step)).collect();
+                let counts: Vec<usize> = steps[index..].iter().map_while(|step| self.count_pure_jumps(step)).collect();
                 let count: usize = counts.iter().sum();
                 scan_end = index + counts.len();
-                if count > MAX_ENDS {
+                if count > MAX_PRINTED_EXITS {
                     let is_jump = |step: &Step| matches!(step, Step::Exit(_, 1..) | Step::Cycle(..));
-                    let word = if any(&steps[index..scan_end], &is_jump) { "jump" } else { "end" };
-                    self.line(&format!("may {word} ({count} conditions on other values)"));
+                    let word = if any_step(&steps[index..scan_end], &is_jump) { "jump" } else { "end" };
+                    self.write_line(&format!("may {word} ({count} conditions on other values)"));
                     skipped = scan_end;
                 }
             }
             if index < skipped {
                 continue;
             }
-            let concerns = self.concerns(std::slice::from_ref(step));
+            let concerns = self.concerns_file(std::slice::from_ref(step));
             match step {
-                Step::Lost(site) => {
-                    self.line(&format!("further input is unknown: cannot analyse {}", place(self.plan, *site)))
-                }
+                Step::Lost(site) => self
+                    .write_line(&format!("further input is unknown: cannot analyse {}", site_text(self.plan, *site))),
                 // For a step that does not read this file, only the loss of information matters.
-                step if !concerns && has_lost(std::slice::from_ref(step)) => self.once("further input may be unknown"),
-                Step::Either(_) | Step::Block(_) | Step::Repeat(_) if self.only_moves(step) => {
-                    self.once("file position may be unknown from here")
+                step if !concerns && has_lost_step(std::slice::from_ref(step)) => {
+                    self.write_line_once("further input may be unknown")
                 }
-                Step::Read(read) if read.file == self.file => self.read(read, has_later_input),
-                Step::Read(read) if self.concerns(&read.then) => self.steps(&read.then, has_later_input),
+                Step::Either(_) | Step::Block(_) | Step::Repeat(_) if self.only_moves_position(step) => {
+                    self.write_line_once("file position may be unknown from here")
+                }
+                Step::Read(read) if read.file == self.file => self.write_read(read, has_later_input),
+                Step::Read(read) if self.concerns_file(&read.then) => self.write_steps(&read.then, has_later_input),
                 Step::Repeat(repeat) if concerns => {
-                    self.is_begun = true;
-                    self.repeat(repeat);
+                    self.may_have_read = true;
+                    self.write_loop(repeat);
                 }
-                Step::Block(steps) if concerns => self.block("block", steps, has_later_input),
-                Step::Either(branches) if concerns || has_later_input && jumps(step) => {
-                    self.either(branches, has_later_input)
+                Step::Block(steps) if concerns => self.write_block("block", steps, has_later_input),
+                Step::Either(branches) if concerns || has_later_input && may_jump(step) => {
+                    self.write_branches(branches, has_later_input)
                 }
                 Step::Exit(condition, level) if has_later_input => {
-                    let word = if *level == 0 { "end".to_owned() } else { levels("exit", *level) };
-                    self.jump(&word, condition);
+                    let word = if *level == 0 { "end".to_owned() } else { jump_text("exit", *level) };
+                    self.write_jump(&word, condition);
                 }
-                Step::Cycle(condition, level) if has_later_input => self.jump(&levels("cycle", *level), condition),
-                Step::Reopen(file) if *file == self.file && (self.depth > 1 || !self.out.is_empty()) => {
-                    self.line("open")
+                Step::Cycle(condition, level) if has_later_input => {
+                    self.write_jump(&jump_text("cycle", *level), condition)
                 }
-                Step::Rewind(file) if *file == self.file && self.is_begun => self.line("rewind"),
-                Step::Move(file) if *file == self.file => self.line("file position is unknown from here"),
-                Step::Back(file) if *file == self.file => self.line("backspace"),
+                Step::Reopen(file) if *file == self.file && (self.depth > 1 || !self.output.is_empty()) => {
+                    self.write_line("open")
+                }
+                Step::Rewind(file) if *file == self.file && self.may_have_read => self.write_line("rewind"),
+                Step::Move(file) if *file == self.file => self.write_line("file position is unknown from here"),
+                Step::Back(file) if *file == self.file => self.write_line("backspace"),
                 _ => {}
             }
         }
@@ -240,8 +253,8 @@ impl PlanWriter<'_> {
 
     /// Counts the jumps and program exits in a step that has no other effect on the file being printed. Returns `None`
     /// if the step has another effect.
-    fn jumps_otherwise(&self, step: &Step) -> Option<usize> {
-        if self.concerns(std::slice::from_ref(step)) || has_lost(std::slice::from_ref(step)) {
+    fn count_pure_jumps(&self, step: &Step) -> Option<usize> {
+        if self.concerns_file(std::slice::from_ref(step)) || has_lost_step(std::slice::from_ref(step)) {
             return None;
         }
         let is_unrelated =
@@ -250,31 +263,32 @@ impl PlanWriter<'_> {
             Step::Exit(condition, _) | Step::Cycle(condition, _) => is_unrelated(condition).then_some(1),
             Step::Either(branches) => {
                 let steps = branches.iter().flat_map(|branch| &branch.of);
-                let ends = steps.map(|step| self.jumps_otherwise(step)).sum::<Option<usize>>()?;
+                let ends = steps.map(|step| self.count_pure_jumps(step)).sum::<Option<usize>>()?;
                 (ends == 0 || branches.iter().all(|branch| is_unrelated(&branch.when))).then_some(ends)
             }
             _ => Some(0),
         }
     }
 
-    fn jump(&mut self, word: &str, guard: &DataExpression) {
-        let condition = if guard.is_logical(true) { String::new() } else { format!(" if {}", self.text(guard)) };
-        self.line(&format!("{word}{condition}"));
+    fn write_jump(&mut self, word: &str, guard: &DataExpression) {
+        let condition =
+            if guard.is_logical(true) { String::new() } else { format!(" if {}", self.expression_text(guard)) };
+        self.write_line(&format!("{word}{condition}"));
     }
 
-    fn block(&mut self, head: &str, steps: &[Step], has_later_input: bool) {
-        self.line(&format!("{head} ["));
+    fn write_block(&mut self, head: &str, steps: &[Step], has_later_input: bool) {
+        self.write_line(&format!("{head} ["));
         self.depth += 1;
-        self.steps(steps, has_later_input);
+        self.write_steps(steps, has_later_input);
         self.depth -= 1;
-        self.line("]");
+        self.write_line("]");
     }
 
-    fn repeat(&mut self, repeat: &Repeat) {
+    fn write_loop(&mut self, repeat: &Repeat) {
         let count = match &repeat.count {
             None => "*".to_owned(),
             Some(count) => {
-                let (lower, upper) = (self.text(&count.lower), self.text(&count.upper));
+                let (lower, upper) = (self.expression_text(&count.lower), self.expression_text(&count.upper));
                 if lower == "1" && count.step == 1 {
                     if upper.contains(' ') { format!("({upper})") } else { upper }
                 } else {
@@ -284,17 +298,19 @@ impl PlanWriter<'_> {
                 }
             }
         };
-        self.block(&format!("{count} ×"), &repeat.of, true);
+        self.write_block(&format!("{count} ×"), &repeat.of, true);
     }
 
-    fn either(&mut self, branches: &[Branch], has_later_input: bool) {
+    fn write_branches(&mut self, branches: &[Branch], has_later_input: bool) {
         let is_relevant = |branch: &Branch| {
-            self.concerns(&branch.of) || has_lost(&branch.of) || has_later_input && branch.of.iter().any(jumps)
+            self.concerns_file(&branch.of)
+                || has_lost_step(&branch.of)
+                || has_later_input && branch.of.iter().any(may_jump)
         };
         // An irrelevant branch is omitted if the later branches are for other values.
         let is_shown = |index: usize, branch: &Branch| {
             let mut later_branches = branches[index + 1..].iter().filter(|later_branch| is_relevant(later_branch));
-            is_relevant(branch) || !later_branches.all(|later_branch| excludes(&branch.when, &later_branch.when))
+            is_relevant(branch) || !later_branches.all(|later_branch| are_exclusive(&branch.when, &later_branch.when))
         };
         let visible_branches: Vec<&Branch> = branches
             .iter()
@@ -302,124 +318,125 @@ impl PlanWriter<'_> {
             .filter(|(index, branch)| is_shown(*index, branch))
             .map(|entry| entry.1)
             .collect();
-        let (start, count) = (self.out.len(), visible_branches.len());
+        let (start, count) = (self.output.len(), visible_branches.len());
         for (index, branch) in visible_branches.into_iter().enumerate() {
             let word = if index == 0 { "if" } else { "else if" };
             let head = match branch.when.is_logical(true) {
                 true => "else".to_owned(),
-                false => format!("{word} {}", self.text(&branch.when)),
+                false => format!("{word} {}", self.expression_text(&branch.when)),
             };
-            self.block(&head, &branch.of, has_later_input);
+            self.write_block(&head, &branch.of, has_later_input);
         }
         // The branches are empty.
-        if self.out[start..].lines().nth(2 * count).is_none() {
-            self.out.truncate(start);
+        if self.output[start..].lines().nth(2 * count).is_none() {
+            self.output.truncate(start);
         }
     }
 
-    fn read(&mut self, read: &ReadStep, has_later_input: bool) {
-        self.is_begun = true;
+    fn write_read(&mut self, read: &ReadStep, has_later_input: bool) {
+        self.may_have_read = true;
         let form = match &read.form {
             PlannedForm::List => "list".to_owned(),
             PlannedForm::Format(format) => format.clone(),
             PlannedForm::Namelist(group, _) => format!("&{group}"),
             PlannedForm::Other(reason) => format!("not analysed: {reason} "),
         };
-        let mut head = format!("{form:<8} {}", place(self.plan, read.at));
+        let mut head = format!("{form:<8} {}", site_text(self.plan, read.at));
         for (word, handler) in [("end", &read.end), ("error", &read.error)] {
             match handler {
                 Some(Caught::Fails(failure)) => {
-                    let _ = write!(head, "  {word}: {}", self.failure(failure));
+                    let _ = write!(head, "  {word}: {}", self.failure_text(failure));
                 }
                 Some(Caught::Perhaps(steps)) => {
-                    let known_action = caught_word(steps, self.concerns(&read.then));
+                    let known_action = handler_text(steps, self.concerns_file(&read.then));
                     // It is unknown whether it continues or ends.
                     let action =
                         if matches!(known_action.as_str(), "goes on" | "end") { "caught" } else { &known_action };
                     let _ = write!(head, "  {word}: {action}");
                 }
                 Some(Caught::Steps(steps)) => {
-                    let _ = write!(head, "  {word}: {}", caught_word(steps, self.concerns(&read.then)));
+                    let _ = write!(head, "  {word}: {}", handler_text(steps, self.concerns_file(&read.then)));
                 }
                 None => {}
             }
         }
-        self.line(&head);
+        self.write_line(&head);
         self.depth += 1;
-        read.items.iter().for_each(|item| self.item(item));
+        read.items.iter().for_each(|item| self.write_item(item));
         if let PlannedForm::Namelist(_, variables) = &read.form {
             for member in variables {
                 let variable = &self.plan.variables[member.variable.index()];
-                let shape = shape(&variable.bounds);
+                let shape = shape_text(&variable.bounds);
                 let type_ = variable.data_type.map_or("?".to_owned(), |data_type| data_type.to_string());
-                self.line(&format!("{:<24} {type_}", format!("{}{shape}", member.name)));
+                self.write_line(&format!("{:<24} {type_}", format!("{}{shape}", member.name)));
             }
         }
         for requirement in &read.needs {
-            let (condition, failure) = (self.text(&requirement.condition), self.failure(&requirement.failure));
+            let (condition, failure) =
+                (self.expression_text(&requirement.condition), self.failure_text(&requirement.failure));
             let word = if requirement.is_approximate { "approx." } else { "needs" };
-            self.line(&format!("{word} {condition:<40}  {failure}"));
+            self.write_line(&format!("{word} {condition:<40}  {failure}"));
         }
         self.depth -= 1;
-        if self.concerns(&read.then) {
-            self.block("if it was read", &read.then, has_later_input);
+        if self.concerns_file(&read.then) {
+            self.write_block("if it was read", &read.then, has_later_input);
         }
     }
 
-    fn failure(&self, failure: &FailurePoint) -> String {
+    fn failure_text(&self, failure: &FailurePoint) -> String {
         let message = if failure.message.is_empty() { String::new() } else { format!(" stop \"{}\"", failure.message) };
-        format!("{}{message}", place(self.plan, failure.at))
+        format!("{}{message}", site_text(self.plan, failure.at))
     }
 
-    fn item(&mut self, item: &PlanItem) {
+    fn write_item(&mut self, item: &PlanItem) {
         match item {
             PlanItem::Value(reference, data_type) => {
-                let designator = self.place(reference);
-                self.line(&format!("{designator:<24} {data_type}"));
+                let designator = self.target_text(reference);
+                self.write_line(&format!("{designator:<24} {data_type}"));
             }
             PlanItem::Loop(.., items) => match items.as_slice() {
                 [PlanItem::Value(reference, data_type)] => {
-                    let (designator, round) = (self.place(reference), self.round(item));
-                    self.line(&format!("{designator:<24} {data_type}  ({round})"));
+                    let (designator, round) = (self.target_text(reference), self.loop_control_text(item));
+                    self.write_line(&format!("{designator:<24} {data_type}  ({round})"));
                 }
                 // The parentheses show which index varies fastest.
                 _ => {
                     let mut types = Vec::new();
                     add_types(items, &mut types);
-                    self.line(&format!("{:<24} {}", self.nested(item), types.join(", ")));
+                    self.write_line(&format!("{:<24} {}", self.implied_do_text(item), types.join(", ")));
                 }
             },
-            PlanItem::Unknown(text) => self.line(&format!("{text:<24} ?")),
+            PlanItem::Unknown(text) => self.write_line(&format!("{text:<24} ?")),
         }
     }
 
     /// Formats the variable, element or section that an input item assigns. An array is shown with its bounds.
-    fn place(&self, reference: &DataExpression) -> String {
+    fn target_text(&self, reference: &DataExpression) -> String {
         let bounds = match reference {
             DataExpression::Variable(variable) => self.plan.variables[variable.index()].bounds.as_slice(),
             _ => &[],
         };
-        format!("{}{}", self.text(reference), shape(bounds))
+        format!("{}{}", self.expression_text(reference), shape_text(bounds))
     }
 
     /// Formats the loop control of an implied DO, such as `i = 1, n`.
-    fn round(&self, item: &PlanItem) -> String {
+    fn loop_control_text(&self, item: &PlanItem) -> String {
         let PlanItem::Loop(variable, lower, upper, step, _) = item else { return String::new() };
         let variable = &self.plan.variables[variable.index()].name;
-        let step = match self.text(step).as_str() {
+        let step = match self.expression_text(step).as_str() {
             "1" => String::new(),
             step => format!(", {step}"),
         };
-        format!("{variable} = {}, {}{step}", self.text(lower), self.text(upper))
+        format!("{variable} = {}, {}{step}", self.expression_text(lower), self.expression_text(upper))
     }
 
     /// Formats an implied DO as Fortran.
-    fn nested(&self, item: &PlanItem) -> String {
+    fn implied_do_text(&self, item: &PlanItem) -> String {
         match item {
-            PlanItem::Value(reference, _) => self.place(reference),
+            PlanItem::Value(reference, _) => self.target_text(reference),
             PlanItem::Loop(.., items) => {
-                let items: Vec<String> = items.iter().map(|item| self.nested(item)).collect();
-                format!("({}, {})", items.join(", "), self.round(item))
+                let items: Vec<String> = items.iter().map(|item| self.implied_do_text(item)).collect();
+                format!("({}, {})", items.join(", "), self.loop_control_text(item))
             }
             PlanItem::Unknown(text) => text.clone(),
         }
@@ -439,25 +456,25 @@ fn add_types(items: &[PlanItem], types: &mut Vec<String>) {
 }
 
 /// Returns whether a plan step may leave an enclosing loop or block, or start the next iteration of an enclosing loop.
-fn jumps(step: &Step) -> bool {
+fn may_jump(step: &Step) -> bool {
     match step {
         Step::Exit(..) | Step::Cycle(..) => true,
-        Step::Either(branches) => branches.iter().any(|branch| branch.of.iter().any(jumps)),
+        Step::Either(branches) => branches.iter().any(|branch| branch.of.iter().any(may_jump)),
         _ => false,
     }
 }
 
 /// Formats the keyword of a jump, adding the number of levels if the jump does not refer to the innermost loop.
-fn levels(word: &str, level: usize) -> String {
+fn jump_text(word: &str, level: usize) -> String {
     if level < 2 { word.to_owned() } else { format!("{word} {level}") }
 }
 
 /// Returns the words that describe how the program handles the end of a file or a read error.
-fn caught_word(steps: &[Step], skips: bool) -> String {
+fn handler_text(steps: &[Step], skips: bool) -> String {
     match steps.last() {
         Some(Step::Exit(condition, 0)) if condition.is_logical(true) => "end".to_owned(),
-        Some(Step::Exit(condition, level)) if condition.is_logical(true) => levels("exit", *level),
-        Some(Step::Cycle(condition, level)) if condition.is_logical(true) => levels("cycle", *level),
+        Some(Step::Exit(condition, level)) if condition.is_logical(true) => jump_text("exit", *level),
+        Some(Step::Cycle(condition, level)) if condition.is_logical(true) => jump_text("cycle", *level),
         Some(Step::Lost(_)) => "not known".to_owned(),
         _ if skips => "skips".to_owned(),
         _ => "goes on".to_owned(),
@@ -465,7 +482,7 @@ fn caught_word(steps: &[Step], skips: bool) -> String {
 }
 
 /// Formats the bounds of an array.
-fn shape(bounds: &[[Option<i64>; 2]]) -> String {
+fn shape_text(bounds: &[[Option<i64>; 2]]) -> String {
     let bounds: Vec<String> = bounds.iter().map(bound_text).collect();
     if bounds.is_empty() { String::new() } else { format!("({})", bounds.join(", ")) }
 }

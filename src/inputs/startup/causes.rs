@@ -23,9 +23,9 @@ type CauseList = Rc<Vec<Vec<SymbolicValue>>>;
 /// The state of an error flag or error counter that indicates an error. `CauseFinder` finds the tests that lead to this
 /// state.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-enum Alarm {
+enum ErrorState {
     /// The flag has this logical value.
-    Is(bool),
+    Flag(bool),
     /// The counter is positive, or the string is not blank. An integer that may be negative is not a counter.
     Positive,
 }
@@ -35,29 +35,36 @@ enum Alarm {
 pub(super) struct CauseFinder<'f> {
     /// The message that the program prints when each condition holds. The causes of a condition inherit its message.
     pub messages: FxHashMap<SymbolicValue, &'f str>,
-    known: FxHashMap<(SymbolicValue, Alarm), Option<CauseList>>,
+    cache: FxHashMap<(SymbolicValue, ErrorState), Option<CauseList>>,
     depth: usize,
 }
 
 impl CauseFinder<'_> {
     /// Returns the causes of a condition. Each cause is a conjunction of tests that implies the condition.
     pub(super) fn causes(&mut self, builder: &mut ValueBuilder, condition: SymbolicValue) -> Vec<Vec<SymbolicValue>> {
-        self.split(builder, condition, Alarm::Is(true)).map_or_else(|| vec![vec![condition]], Rc::unwrap_or_clone)
+        self.compute_causes(builder, condition, ErrorState::Flag(true))
+            .map_or_else(|| vec![vec![condition]], Rc::unwrap_or_clone)
     }
 
     /// Returns the conjunctions of tests that put `value` into the state `alarm`. Returns `None` for an integer that is
     /// not an error counter.
-    fn part(&mut self, builder: &mut ValueBuilder, value: SymbolicValue, alarm: Alarm) -> Option<CauseList> {
-        if let Some(cached_causes) = self.known.get(&(value, alarm)) {
+    fn causes_of_state(
+        &mut self,
+        builder: &mut ValueBuilder,
+        value: SymbolicValue,
+        alarm: ErrorState,
+    ) -> Option<CauseList> {
+        if let Some(cached_causes) = self.cache.get(&(value, alarm)) {
             return cached_causes.clone();
         }
         let whole_test = match alarm {
-            Alarm::Is(true) => Some(value),
-            Alarm::Is(false) => Some(builder.not(value)),
-            Alarm::Positive => None,
+            ErrorState::Flag(true) => Some(value),
+            ErrorState::Flag(false) => Some(builder.not(value)),
+            ErrorState::Positive => None,
         };
         self.depth += 1;
-        let causes = if limits::exceeds!(self.depth, MAX_DEPTH) { None } else { self.split(builder, value, alarm) };
+        let causes =
+            if limits::exceeds!(self.depth, MAX_DEPTH) { None } else { self.compute_causes(builder, value, alarm) };
         self.depth -= 1;
         let causes = causes
             .filter(|causes| !limits::exceeds!(causes.len(), MAX_CAUSES))
@@ -67,28 +74,41 @@ impl CauseFinder<'_> {
                 self.messages.entry(test).or_insert(message);
             }
         }
-        self.known.insert((value, alarm), causes.clone());
+        self.cache.insert((value, alarm), causes.clone());
         causes
     }
 
-    fn split(&mut self, builder: &mut ValueBuilder, value: SymbolicValue, alarm: Alarm) -> Option<CauseList> {
+    fn compute_causes(
+        &mut self,
+        builder: &mut ValueBuilder,
+        value: SymbolicValue,
+        alarm: ErrorState,
+    ) -> Option<CauseList> {
         let constant = |is_true: bool| Some(Rc::new(if is_true { vec![Vec::new()] } else { Vec::new() }));
         // A namelist variable is not a flag, even if the program sometimes overrides it.
         let (operation, operands) = builder.graph.parts(value).filter(|_| !builder.is_input(value))?;
         let operands = operands.to_vec();
         let last = operands.last().and_then(|&last| builder.as_integer(last));
         match (alarm, operation, operands.as_slice()) {
-            (Alarm::Is(truth), ValueOperation::Constant(_), _) => constant((value == SymbolicValue::TRUE) == truth),
-            (Alarm::Positive, ValueOperation::Constant(_), _) => {
+            (ErrorState::Flag(truth), ValueOperation::Constant(_), _) => {
+                constant((value == SymbolicValue::TRUE) == truth)
+            }
+            (ErrorState::Positive, ValueOperation::Constant(_), _) => {
                 let is_zero = builder.as_integer(value).filter(|&count| count >= 0).map(|count| count == 0);
                 constant(!is_zero.or(builder.is_blank(value))?)
             }
-            (Alarm::Is(truth), ValueOperation::Not, &[operand]) => self.part(builder, operand, Alarm::Is(!truth)),
-            (Alarm::Is(true), ValueOperation::Or, &[left, right])
-            | (Alarm::Is(false), ValueOperation::And, &[left, right]) => Some(Rc::new(
-                [self.part(builder, left, alarm)?.to_vec(), self.part(builder, right, alarm)?.to_vec()].concat(),
+            (ErrorState::Flag(truth), ValueOperation::Not, &[operand]) => {
+                self.causes_of_state(builder, operand, ErrorState::Flag(!truth))
+            }
+            (ErrorState::Flag(true), ValueOperation::Or, &[left, right])
+            | (ErrorState::Flag(false), ValueOperation::And, &[left, right]) => Some(Rc::new(
+                [
+                    self.causes_of_state(builder, left, alarm)?.to_vec(),
+                    self.causes_of_state(builder, right, alarm)?.to_vec(),
+                ]
+                .concat(),
             )),
-            (Alarm::Is(truth), ValueOperation::Binary(operator), &[counter, limit]) => {
+            (ErrorState::Flag(truth), ValueOperation::Binary(operator), &[counter, limit]) => {
                 let operator = if truth { operator } else { operator.opposite()? };
                 let is_positive = match builder.is_blank(limit) {
                     Some(is_blank) => is_blank && operator == DataOperator::NotEqual,
@@ -97,39 +117,43 @@ impl CauseFinder<'_> {
                         (DataOperator::Greater | DataOperator::NotEqual, 0) | (DataOperator::GreaterEqual, 1)
                     ),
                 };
-                if is_positive { self.part(builder, counter, Alarm::Positive) } else { None }
+                if is_positive { self.causes_of_state(builder, counter, ErrorState::Positive) } else { None }
             }
-            (Alarm::Positive, ValueOperation::Binary(DataOperator::Add), &[left, right]) => {
+            (ErrorState::Positive, ValueOperation::Binary(DataOperator::Add), &[left, right]) => {
                 let (counter, step) = if last.is_some() { (left, right) } else { (right, left) };
                 builder.as_integer(step).filter(|&step| step > 0)?;
-                self.part(builder, counter, alarm).and(constant(true))
+                self.causes_of_state(builder, counter, alarm).and(constant(true))
             }
             (
-                Alarm::Positive,
+                ErrorState::Positive,
                 ValueOperation::AtLeast | ValueOperation::Convert(DataType::Character(_)),
                 &[counter],
-            ) => self.part(builder, counter, alarm),
-            (Alarm::Positive, ValueOperation::Function(name), _) => match (builder.graph.function(name), &operands[..])
-            {
-                ("len_trim", &[text]) => self.part(builder, text, alarm),
-                // After a left operand that is not trimmed, an assignment may cut off the right operand.
-                (CONCATENATE, &[left, length, _]) if builder.as_integer(length) > Some(0) => {
-                    self.part(builder, left, alarm)
+            ) => self.causes_of_state(builder, counter, alarm),
+            (ErrorState::Positive, ValueOperation::Function(name), _) => {
+                match (builder.graph.function_name(name), &operands[..]) {
+                    ("len_trim", &[text]) => self.causes_of_state(builder, text, alarm),
+                    // After a left operand that is not trimmed, an assignment may cut off the right operand.
+                    (CONCATENATE, &[left, length, _]) if builder.as_integer(length) > Some(0) => {
+                        self.causes_of_state(builder, left, alarm)
+                    }
+                    (CONCATENATE, &[_, _, right]) => {
+                        self.causes_of_state(builder, right, alarm).filter(|causes| causes.iter().any(Vec::is_empty))
+                    }
+                    _ => None,
                 }
-                (CONCATENATE, &[_, _, right]) => {
-                    self.part(builder, right, alarm).filter(|causes| causes.iter().any(Vec::is_empty))
-                }
-                _ => None,
-            },
+            }
             (_, ValueOperation::Choice, &[condition, then_value, else_value]) => {
-                let sides = [self.part(builder, then_value, alarm)?, self.part(builder, else_value, alarm)?];
-                let causes = either([condition, builder.not(condition)], sides);
+                let sides = [
+                    self.causes_of_state(builder, then_value, alarm)?,
+                    self.causes_of_state(builder, else_value, alarm)?,
+                ];
+                let causes = causes_of_choice([condition, builder.not(condition)], sides);
                 // One counter may raise another.
                 let is_comparison = matches!(builder.graph.parts(condition), Some((ValueOperation::Binary(_), _)));
                 let Some(index) = causes.iter().position(|cause| is_comparison && *cause == [condition]) else {
                     return Some(causes);
                 };
-                let inner = self.part(builder, condition, Alarm::Is(true))?;
+                let inner = self.causes_of_state(builder, condition, ErrorState::Flag(true))?;
                 Some(Rc::new([&causes[..index], &inner[..], &causes[index + 1..]].concat()))
             }
             _ => None,
@@ -139,7 +163,7 @@ impl CauseFinder<'_> {
 
 /// Combines the causes from the two sides of a `Choice` value. The condition that selects a side is added to each cause
 /// from that side, unless the cause suffices on both sides.
-fn either(conditions: [SymbolicValue; 2], sides: [CauseList; 2]) -> CauseList {
+fn causes_of_choice(conditions: [SymbolicValue; 2], sides: [CauseList; 2]) -> CauseList {
     let mut causes: Vec<Vec<SymbolicValue>> = Vec::new();
     let is_shared = |cause: &Vec<SymbolicValue>| {
         sides.iter().all(|side| side.iter().any(|candidate| candidate.is_empty() || candidate == cause))

@@ -8,8 +8,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::conditions::{Consequence, ExecutedRead, ProgramConditions, StartupCondition};
 use super::values::{MAX_ELEMENTS, SymbolicValue, ValueOperation, apply, bound_pairs, truth};
-use crate::data::{GivenGroup, GivenValue};
-use crate::evaluate::{Data, each, elements};
+use crate::data::{SuppliedGroup, SuppliedValue};
+use crate::evaluate::{Data, elements, map_elements};
 use crate::expression::{DataType, Value};
 use crate::reasons::InputReason;
 
@@ -24,13 +24,13 @@ pub(super) struct ViolatedCondition<'a> {
     /// The condition that is violated.
     pub condition: &'a StartupCondition,
     /// The group that violates the condition.
-    pub group: &'a GivenGroup,
+    pub group: &'a SuppliedGroup,
     /// The value that violates the condition, or `None` if a default value violates it.
-    pub value: Option<&'a GivenValue>,
+    pub value: Option<&'a SuppliedValue>,
     /// The name of the namelist variable to which the violation is attributed.
     pub variable: &'a str,
     /// The READ of the group, as `file:line`.
-    pub read: &'a str,
+    pub read_location: &'a str,
     /// The reason why the failure is not certain, if there is one.
     pub doubt: Option<InputReason>,
 }
@@ -38,11 +38,11 @@ pub(super) struct ViolatedCondition<'a> {
 /// The group in the checked file, if any, from which an executed namelist READ takes its values.
 #[derive(Clone, Copy, Debug)]
 enum GroupSource<'a> {
-    Given(&'a GivenGroup),
+    Supplied(&'a SuppliedGroup),
     /// The READ reads the checked file, but the file does not contain the group.
     Absent,
     /// The READ may read another file, or the checked file contains the group more than once.
-    Unseen,
+    Unknown,
 }
 
 /// The evaluation of a program's conditions on the values in one namelist file.
@@ -51,41 +51,44 @@ pub(super) struct FileEvaluation<'a> {
     /// For each executed namelist READ, the group of the checked file from which it takes its values.
     sources: Vec<GroupSource<'a>>,
     /// The groups that one run reads from several files, such as a file of defaults and then the user's file.
-    layered: FxHashSet<&'a str>,
-    assumed: FxHashMap<SymbolicValue, bool>,
+    layered_groups: FxHashSet<&'a str>,
+    assumptions: FxHashMap<SymbolicValue, bool>,
     /// A value of the file that is treated as unknown, to see whether a violation depends on that value.
-    hidden: Option<&'a GivenValue>,
-    known: FxHashMap<SymbolicValue, Data>,
+    hidden_value: Option<&'a SuppliedValue>,
+    cache: FxHashMap<SymbolicValue, Data>,
     /// Whether reals of kind 4 are computed with kind 8.
-    is_promoted: bool,
+    promotes_reals: bool,
 }
 
 impl<'a> FileEvaluation<'a> {
     /// Prepares the evaluation. With `is_promoted`, it models a build in which default reals have double precision.
-    pub(super) fn new(program: &'a ProgramConditions, groups: &'a [GivenGroup], is_promoted: bool) -> Self {
+    pub(super) fn new(program: &'a ProgramConditions, groups: &'a [SuppliedGroup], is_promoted: bool) -> Self {
         let groups_named = |name: &str| groups.iter().filter(|group| group.name == name).collect::<Vec<_>>();
         let files: FxHashSet<u32> =
             program.reads.iter().filter(|read| !groups_named(&read.group).is_empty()).map(|read| read.file).collect();
         let sources = program.reads.iter().map(|read| match groups_named(&read.group).as_slice() {
-            [group] => GroupSource::Given(group),
+            [group] => GroupSource::Supplied(group),
             [] if files.contains(&read.file) => GroupSource::Absent,
-            _ => GroupSource::Unseen,
+            _ => GroupSource::Unknown,
         });
         let (layered, assumed, cache) = Default::default();
         let mut evaluation = FileEvaluation {
             program,
             sources: sources.collect(),
-            layered,
-            assumed,
-            hidden: None,
-            known: cache,
-            is_promoted,
+            layered_groups: layered,
+            assumptions: assumed,
+            hidden_value: None,
+            cache,
+            promotes_reals: is_promoted,
         };
         let mut is_read = FxHashSet::default();
         for (index, read) in program.reads.iter().enumerate() {
-            let is_in_file = matches!(evaluation.sources[index], GroupSource::Given(_));
-            if is_in_file && evaluation.all(&read.path) != Some(false) && is_read.insert(&read.group) {
-                read.path.iter().for_each(|&condition| evaluation.assume(condition, true));
+            let is_in_file = matches!(evaluation.sources[index], GroupSource::Supplied(_));
+            if is_in_file
+                && evaluation.evaluate_conjunction(&read.path_condition) != Some(false)
+                && is_read.insert(&read.group)
+            {
+                read.path_condition.iter().for_each(|&condition| evaluation.assume(condition, true));
             }
         }
         evaluation.find_layered_groups();
@@ -97,15 +100,15 @@ impl<'a> FileEvaluation<'a> {
     fn find_layered_groups(&mut self) {
         let (program, mut last_files) = (self.program, FxHashMap::default());
         for (index, read) in program.reads.iter().enumerate().rev() {
-            if matches!(self.sources[index], GroupSource::Given(_))
-                && self.all(&read.path) != Some(false)
+            if matches!(self.sources[index], GroupSource::Supplied(_))
+                && self.evaluate_conjunction(&read.path_condition) != Some(false)
                 && *last_files.entry(&read.group).or_insert(read.file) != read.file
             {
-                self.sources[index] = GroupSource::Unseen;
-                self.layered.insert(read.group.as_str());
+                self.sources[index] = GroupSource::Unknown;
+                self.layered_groups.insert(read.group.as_str());
             }
         }
-        self.known.clear();
+        self.cache.clear();
     }
 
     /// Assumes that an unknown condition has the given value. Also assumes the values that follow for the condition's
@@ -113,11 +116,11 @@ impl<'a> FileEvaluation<'a> {
     fn assume(&mut self, condition: SymbolicValue, value: bool) {
         let mut pending = vec![(condition, value)];
         while let Some((condition, value)) = pending.pop() {
-            if self.all(&[condition]).is_some() {
+            if self.evaluate_conjunction(&[condition]).is_some() {
                 continue;
             }
-            self.assumed.insert(condition, value);
-            self.known.clear();
+            self.assumptions.insert(condition, value);
+            self.cache.clear();
             match (self.program.graph.parts(condition), value) {
                 (Some((ValueOperation::Not, &[operand])), _) => pending.push((operand, !value)),
                 (Some((ValueOperation::And, operands)), true) | (Some((ValueOperation::Or, operands)), false) => {
@@ -129,11 +132,11 @@ impl<'a> FileEvaluation<'a> {
     }
 
     /// Evaluates a conjunction.
-    fn all(&mut self, conditions: &[SymbolicValue]) -> Option<bool> {
+    fn evaluate_conjunction(&mut self, conditions: &[SymbolicValue]) -> Option<bool> {
         let mut result = Some(true);
         for &condition in conditions {
             self.evaluate(condition);
-            match truth(&self.known[&condition]) {
+            match truth(&self.cache[&condition]) {
                 Some(false) => return Some(false),
                 Some(true) => {}
                 None => result = None,
@@ -150,31 +153,33 @@ impl<'a> FileEvaluation<'a> {
         while let Some(&value) = pending.last() {
             let operands = graph.parts(value).map_or(&[][..], |(_, operands)| operands);
             let waiting = pending.len();
-            pending.extend(operands.iter().filter(|operand| !self.known.contains_key(operand)));
+            pending.extend(operands.iter().filter(|operand| !self.cache.contains_key(operand)));
             if pending.len() > waiting {
                 continue;
             }
             pending.pop();
-            if !self.known.contains_key(&value) {
-                let operands: Vec<&Data> = operands.iter().map(|operand| &self.known[operand]).collect();
-                let data = self.result(value, &operands);
-                self.known.insert(value, if self.is_promoted { promoted(data) } else { data });
+            if !self.cache.contains_key(&value) {
+                let operands: Vec<&Data> = operands.iter().map(|operand| &self.cache[operand]).collect();
+                let data = self.apply_operation(value, &operands);
+                self.cache.insert(value, if self.promotes_reals { with_promoted_reals(data) } else { data });
             }
         }
     }
 
-    fn result(&self, value: SymbolicValue, operands: &[&Data]) -> Data {
-        if let Some(&assumed) = self.assumed.get(&value) {
+    fn apply_operation(&self, value: SymbolicValue, operands: &[&Data]) -> Data {
+        if let Some(&assumed) = self.assumptions.get(&value) {
             return Data::Scalar(Some(Value::Logical(assumed)));
         }
         match self.program.graph.parts(value) {
-            Some((ValueOperation::Input(input), _)) => self.input(input, operands[0]).unwrap_or(Data::Scalar(None)),
-            Some((ValueOperation::Found(read), _)) => Data::Scalar(match self.sources[read as usize] {
-                GroupSource::Given(_) => Some(Value::Logical(true)),
+            Some((ValueOperation::Input(input), _)) => {
+                self.value_after_read(input, operands[0]).unwrap_or(Data::Scalar(None))
+            }
+            Some((ValueOperation::GroupFound(read), _)) => Data::Scalar(match self.sources[read as usize] {
+                GroupSource::Supplied(_) => Some(Value::Logical(true)),
                 GroupSource::Absent => Some(Value::Logical(false)),
-                GroupSource::Unseen => None,
+                GroupSource::Unknown => None,
             }),
-            Some((ValueOperation::Convert(DataType::Real(4)), _)) if self.is_promoted => {
+            Some((ValueOperation::Convert(DataType::Real(4)), _)) if self.promotes_reals => {
                 apply(&self.program.graph, ValueOperation::Convert(DataType::Real(8)), operands)
             }
             Some((operation, _)) => apply(&self.program.graph, operation, operands),
@@ -184,25 +189,28 @@ impl<'a> FileEvaluation<'a> {
 
     /// Returns the namelist group of an input variable, and the values that the group assigns to the variable. Returns
     /// `None` if the file does not contain the group.
-    fn given(&self, input: u32) -> Option<(&'a GivenGroup, impl DoubleEndedIterator<Item = &'a GivenValue> + use<'a>)> {
+    fn supplied_values(
+        &self,
+        input: u32,
+    ) -> Option<(&'a SuppliedGroup, impl DoubleEndedIterator<Item = &'a SuppliedValue> + use<'a>)> {
         let input = &self.program.inputs[input as usize];
-        let GroupSource::Given(group) = self.sources[input.read as usize] else { return None };
+        let GroupSource::Supplied(group) = self.sources[input.read as usize] else { return None };
         Some((group, group.values.iter().filter(|value| value.name == input.name)))
     }
 
     /// Returns the value of a namelist variable after the READ of its group. `previous` is the value before the READ.
-    fn input(&self, input: u32, previous: &Data) -> Option<Data> {
+    fn value_after_read(&self, input: u32, previous: &Data) -> Option<Data> {
         let variable = &self.program.inputs[input as usize];
         if matches!(self.sources[variable.read as usize], GroupSource::Absent) {
             return Some(previous.clone());
         }
-        let (group, values) = self.given(input)?;
+        let (group, values) = self.supplied_values(input)?;
         let mut elements = if group.is_complete { elements(previous).to_vec() } else { Vec::new() };
         for value in values {
-            let number = if variable.is_array { value.number? } else { 0 };
+            let number = if variable.is_array { value.element_index? } else { 0 };
             if number < MAX_ELEMENTS {
                 let is_known = value.substring.is_none()
-                    && !self.hidden.is_some_and(|hidden_value| std::ptr::eq(hidden_value, value));
+                    && !self.hidden_value.is_some_and(|hidden_value| std::ptr::eq(hidden_value, value));
                 elements.resize(elements.len().max(number + 1), None);
                 elements[number] = value.value.clone().filter(|_| is_known);
             }
@@ -212,17 +220,17 @@ impl<'a> FileEvaluation<'a> {
 
     /// Returns the reason why the program may not execute a READ with the file's values, if there is one.
     pub(super) fn doubt_about(&mut self, read: &ExecutedRead) -> Option<InputReason> {
-        let path = &read.path[..read.loop_entry.unwrap_or(read.path.len())];
-        if self.all(path) != Some(false) {
-            let assumed: Vec<_> = path.iter().copied().filter(|test| self.assumed.contains_key(test)).collect();
+        let path = &read.path_condition[..read.loop_entry.unwrap_or(read.path_condition.len())];
+        if self.evaluate_conjunction(path) != Some(false) {
+            let assumed: Vec<_> = path.iter().copied().filter(|test| self.assumptions.contains_key(test)).collect();
             let switches = self.program.graph.dependencies(&assumed);
             return switches.into_iter().any(|switch| self.is_unset(switch)).then_some(InputReason::UnsetSwitch);
         }
         // The assumption that another group is read must not be the cause.
-        let sources = std::mem::replace(&mut self.sources, vec![GroupSource::Unseen; self.program.reads.len()]);
-        let saved_cache = std::mem::take(&mut self.known);
-        let depends_on_file = self.all(path).is_none();
-        (self.sources, self.known) = (sources, saved_cache);
+        let sources = std::mem::replace(&mut self.sources, vec![GroupSource::Unknown; self.program.reads.len()]);
+        let saved_cache = std::mem::take(&mut self.cache);
+        let depends_on_file = self.evaluate_conjunction(path).is_none();
+        (self.sources, self.cache) = (sources, saved_cache);
         depends_on_file.then_some(InputReason::SwitchedOff)
     }
 
@@ -230,13 +238,13 @@ impl<'a> FileEvaluation<'a> {
     fn is_unset(&self, value: SymbolicValue) -> bool {
         let Some((ValueOperation::Input(input), [default])) = self.program.graph.parts(value) else { return false };
         default.is_unknown()
-            && self.given(input).is_some_and(|(group, values)| group.is_complete && values.count() == 0)
+            && self.supplied_values(input).is_some_and(|(group, values)| group.is_complete && values.count() == 0)
     }
 
     /// Evaluates the bounds of an allocation. Returns `None` if a bound is unknown, or the array is empty or large.
     pub(super) fn bounds(&mut self, allocation: SymbolicValue) -> Option<Vec<(i64, i64)>> {
         self.evaluate(allocation);
-        let pairs = bound_pairs(&self.known[&allocation]).into_iter().map(|[lower, upper]| lower.zip(upper));
+        let pairs = bound_pairs(&self.cache[&allocation]).into_iter().map(|[lower, upper]| lower.zip(upper));
         let bounds: Vec<(i64, i64)> = pairs.collect::<Option<_>>()?;
         let extent =
             |&(lower, upper): &(i64, i64)| Some((i64::from(i32::try_from(upper).ok()?) + 1).checked_sub(lower)?.max(0));
@@ -246,8 +254,8 @@ impl<'a> FileEvaluation<'a> {
 
     /// Returns whether a condition can be evaluated with the file's values, or `None` if it does not concern the file.
     pub(super) fn is_decided(&mut self, condition: &StartupCondition) -> Option<bool> {
-        condition.inputs.iter().find(|&&input| self.given(input).is_some())?;
-        match (self.all(&condition.tests), self.all(&condition.guards)) {
+        condition.inputs.iter().find(|&&input| self.supplied_values(input).is_some())?;
+        match (self.evaluate_conjunction(&condition.tests), self.evaluate_conjunction(&condition.guards)) {
             (None, Some(false)) => None,
             (None, _) | (Some(true), None) => Some(false),
             (Some(_), _) => Some(true),
@@ -256,61 +264,71 @@ impl<'a> FileEvaluation<'a> {
 
     /// Returns whether all tests that lead to a condition's failure are true.
     pub(super) fn fails(&mut self, condition: &StartupCondition) -> bool {
-        self.all(&condition.tests) == Some(true)
+        self.evaluate_conjunction(&condition.tests) == Some(true)
     }
 
     /// Returns the violation of a condition, if there is one.
     pub(super) fn violation(&mut self, condition: &'a StartupCondition) -> Option<ViolatedCondition<'a>> {
-        if !self.all(&condition.tests)? || !self.all(&condition.guards)? || self.all(&[condition.ended]) == Some(true) {
+        if !self.evaluate_conjunction(&condition.tests)?
+            || !self.evaluate_conjunction(&condition.guards)?
+            || self.evaluate_conjunction(&[condition.ended_condition]) == Some(true)
+        {
             return None;
         }
-        let mut is_reached = self.all(&[condition.doubt]) == Some(false);
-        for &likely_test in &condition.likely {
-            match self.all(&[likely_test]) {
+        let mut is_reached = self.evaluate_conjunction(&[condition.doubt_condition]) == Some(false);
+        for &likely_test in &condition.likely_guards {
+            match self.evaluate_conjunction(&[likely_test]) {
                 Some(true) => {}
                 // The switch of a package is often in another file, and is usually off.
-                None if !self.depends_on_unseen_group(likely_test) => is_reached = false,
+                None if !self.depends_on_unknown_group(likely_test) => is_reached = false,
                 Some(false) | None => return None,
             }
         }
         // Subscripts are reported only where the statement is certainly executed.
         let is_bound = matches!(condition.consequence, Consequence::FixedBound | Consequence::AllocatedBound);
-        if is_bound && self.all(&condition.likely) != Some(true) {
+        if is_bound && self.evaluate_conjunction(&condition.likely_guards) != Some(true) {
             return None;
         }
-        let default = || condition.inputs.iter().copied().find(|&input| self.given(input).is_some());
+        let default = || condition.inputs.iter().copied().find(|&input| self.supplied_values(input).is_some());
         let default = default().map(|input| (input, None));
         let (input, value) = self.culprit(condition).map(|(input, value)| (input, Some(value))).or(default)?;
-        let (program, (group, _)) = (self.program, self.given(input)?);
+        let (program, (group, _)) = (self.program, self.supplied_values(input)?);
         let reason = if condition.consequence == Consequence::NegativeExtent {
             Some(InputReason::EmptyAllocation)
         } else if is_reached {
-            self.layered.contains(group.name.as_str()).then_some(InputReason::MayBeReplaced)
+            self.layered_groups.contains(group.name.as_str()).then_some(InputReason::MayBeReplaced)
         } else {
             Some(InputReason::UncertainPath)
         };
         let variable = &program.inputs[input as usize];
-        let read = &program.reads[variable.read as usize].place;
-        Some(ViolatedCondition { condition, group, value, variable: &variable.name, read, doubt: reason })
+        let read = &program.reads[variable.read as usize].location;
+        Some(ViolatedCondition {
+            condition,
+            group,
+            value,
+            variable: &variable.name,
+            read_location: read,
+            doubt: reason,
+        })
     }
 
-    fn depends_on_unseen_group(&self, value: SymbolicValue) -> bool {
+    fn depends_on_unknown_group(&self, value: SymbolicValue) -> bool {
         self.program.graph.inputs(&[value]).into_iter().any(|input| {
             let source = self.sources[self.program.inputs[input as usize].read as usize];
-            !matches!(source, GroupSource::Absent | GroupSource::Given(GivenGroup { is_complete: true, .. }))
+            !matches!(source, GroupSource::Absent | GroupSource::Supplied(SuppliedGroup { is_complete: true, .. }))
         })
     }
 
     /// Returns the value in the namelist file to blame for a violation. A value is to blame if the violation cannot be
     /// established without it. The variables in the program's message are tried first, then those in the condition's
     /// text, and inner tests before outer tests.
-    fn culprit(&mut self, condition: &StartupCondition) -> Option<(u32, &'a GivenValue)> {
+    fn culprit(&mut self, condition: &StartupCondition) -> Option<(u32, &'a SuppliedValue)> {
         let mut suspects = Vec::new();
         for is_named in [true, false] {
             for &test in &condition.tests {
                 let inputs = self.program.graph.inputs(&[test]).into_iter().rev();
                 for input in inputs.filter(|input| condition.inputs.contains(input) == is_named) {
-                    let values = self.given(input).into_iter().flat_map(|(_, values)| values.rev());
+                    let values = self.supplied_values(input).into_iter().flat_map(|(_, values)| values.rev());
                     suspects.extend(values.map(|value| (test, input, value)));
                 }
             }
@@ -318,20 +336,20 @@ impl<'a> FileEvaluation<'a> {
         let words = || condition.message.split(|character: char| !character.is_alphanumeric() && character != '_');
         let name = |input: u32| &self.program.inputs[input as usize].name;
         suspects.sort_by_cached_key(|&(_, input, _)| !words().any(|word| word.eq_ignore_ascii_case(name(input))));
-        let saved_cache = std::mem::take(&mut self.known);
+        let saved_cache = std::mem::take(&mut self.cache);
         let culprit = suspects.into_iter().take(MAX_SUSPECTS).find(|&(test, _, value)| {
-            self.hidden = Some(value);
-            self.known.clear();
-            self.all(&[test]).is_none()
+            self.hidden_value = Some(value);
+            self.cache.clear();
+            self.evaluate_conjunction(&[test]).is_none()
         });
-        (self.hidden, self.known) = (None, saved_cache);
+        (self.hidden_value, self.cache) = (None, saved_cache);
         culprit.map(|(_, input, value)| (input, value))
     }
 }
 
 /// Converts reals of kind 4 to kind 8, by way of the shortest decimal numbers that denote them.
-fn promoted(data: Data) -> Data {
-    each(data, &|value| match value {
+fn with_promoted_reals(data: Data) -> Data {
+    map_elements(data, &|value| match value {
         Value::Real(single, 4) => Some(Value::Real((*single as f32).to_string().parse().ok()?, 8)),
         unchanged_value => Some(unchanged_value.clone()),
     })

@@ -8,7 +8,7 @@ use rustc_hash::FxHashSet;
 use super::conditions::StartupConditions;
 use super::derive;
 use super::program::{FlowTable, LinkedFile, LinkedProgram, ProcedureNumber};
-use super::run::Machine;
+use super::run::SymbolicExecutor;
 use crate::code::{NodeKind, ReadForm};
 
 /// The total number of execution steps after which no further entry point is started.
@@ -18,7 +18,7 @@ impl StartupConditions {
     /// Infers the conditions that a project places on its namelist variables, or takes them from the cache if no source
     /// file has changed.
     pub(crate) fn new(collector: &mut Collector<'_, '_>, failures: &FailureOptions) -> Self {
-        collector.combine(failures, &|collector| {
+        collector.cached_program_result(failures, &|collector| {
             let calls = ProgramCalls::new(collector);
             infer(&collector.map(&|view| LinkedFile::new(view, &calls, failures)))
         })
@@ -33,12 +33,12 @@ fn infer(files: &[LinkedFile]) -> StartupConditions {
     let procedure_numbers = 0..program.procedure_count();
     let mut callers = vec![Vec::new(); procedure_numbers.len()];
     for caller in procedure_numbers.clone() {
-        program.called(caller).for_each(|callee| callers[callee].push(caller));
+        program.called_procedures(caller).for_each(|callee| callers[callee].push(caller));
     }
     let readers: Vec<ProcedureNumber> =
         procedure_numbers.clone().filter(|&procedure| reads_group(&program, procedure)).collect();
     let mut leads_to_read = vec![false; procedure_numbers.len()];
-    closure(readers.clone(), &|procedure| callers[procedure].clone())
+    transitive_closure(readers.clone(), &|procedure| callers[procedure].clone())
         .into_iter()
         .for_each(|procedure| leads_to_read[procedure] = true);
     let outermost = procedure_numbers.filter(|&procedure| leads_to_read[procedure] && callers[procedure].is_empty());
@@ -48,10 +48,10 @@ fn infer(files: &[LinkedFile]) -> StartupConditions {
     let (mut conditions, mut flows, mut steps) = (StartupConditions::default(), FlowTable::default(), 0);
     let mut started = FxHashSet::default();
     for entry in [main_programs, other_roots, readers].concat() {
-        let procedures = closure(vec![entry], &|procedure| program.called(procedure).collect());
+        let procedures = transitive_closure(vec![entry], &|procedure| program.called_procedures(procedure).collect());
         let is_needed = program.code(entry).is_main || procedures.iter().any(|procedure| unread.contains(procedure));
         if is_needed && started.insert(entry) && !limits::exceeds!(steps, MAX_STEPS) {
-            let trace = Machine::new(&program, &procedures, &mut flows, &leads_to_read).run(entry);
+            let trace = SymbolicExecutor::new(&program, &procedures, &mut flows, &leads_to_read).run(entry);
             tracing::debug!(
                 entry = program.code(entry).name,
                 steps = trace.steps,
@@ -59,8 +59,8 @@ fn infer(files: &[LinkedFile]) -> StartupConditions {
                 "executed"
             );
             steps += trace.steps;
-            unread.retain(|reader| !trace.readers.contains(reader));
-            conditions.programs.push(derive::conditions(trace));
+            unread.retain(|reader| !trace.reading_procedures.contains(reader));
+            conditions.programs.push(derive::derive_conditions(trace));
         }
     }
     conditions
@@ -72,7 +72,7 @@ fn reads_group(program: &LinkedProgram<'_>, procedure: ProcedureNumber) -> bool 
 }
 
 /// Returns the given procedures and all procedures that are reachable from them through `neighbours`.
-fn closure(
+fn transitive_closure(
     mut reachable: Vec<ProcedureNumber>,
     neighbours: &dyn Fn(ProcedureNumber) -> Vec<ProcedureNumber>,
 ) -> Vec<ProcedureNumber> {

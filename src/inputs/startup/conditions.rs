@@ -16,7 +16,7 @@ impl StartupConditions {
     /// Returns the Fortran text of each condition that mentions a variable of a group. Both names must be in lower
     /// case, and the variable's name includes its components, as in `grid%nx`. A condition is omitted if a stronger
     /// one is listed.
-    pub(crate) fn of_variable(&self, group: &str, variable: &str) -> Vec<String> {
+    pub(crate) fn texts_for_variable(&self, group: &str, variable: &str) -> Vec<String> {
         let mut texts = Vec::new();
         for program in self.programs.iter().filter(|program| program.reads.iter().any(|read| read.group == group)) {
             let is_match = |&input: &u32| {
@@ -61,10 +61,10 @@ pub(super) struct ExecutedRead {
     /// An identifier of the file. Two executions have the same identifier only if they certainly read the same file.
     pub file: u32,
     /// The location of the READ statement, as `file:line`.
-    pub place: String,
+    pub location: String,
     /// The conditions under which the READ is executed.
-    pub path: Vec<SymbolicValue>,
-    /// If the READ is in a loop, the length of `path` at the loop. The later conditions concern only one iteration.
+    pub path_condition: Vec<SymbolicValue>,
+    /// If the READ is in a loop, the length of `path_condition` at the loop. The later conditions concern only one iteration.
     pub loop_entry: Option<usize>,
 }
 
@@ -100,7 +100,7 @@ pub(super) struct StartupCondition {
     /// The condition as Fortran text, or `None` if it is too long or uses values that have no variable name.
     pub text: Option<String>,
     /// The failing statement, as `file:line`.
-    pub place: String,
+    pub location: String,
     /// The message that the program prints.
     pub message: String,
     /// The kind of failure.
@@ -111,12 +111,12 @@ pub(super) struct StartupCondition {
     pub guards: Vec<SymbolicValue>,
     /// The conditions on the path to the failure that usually hold, such as that a loop runs or that a procedure does
     /// not return early. The failure is approximate if any of these conditions is unknown.
-    pub likely: Vec<SymbolicValue>,
+    pub likely_guards: Vec<SymbolicValue>,
     /// The condition under which the program may already have ended normally or executed unknown code. The failure is
     /// approximate unless this condition is false.
-    pub doubt: SymbolicValue,
+    pub doubt_condition: SymbolicValue,
     /// The condition under which the program has already ended. The failure is not reported if this condition is true.
-    pub ended: SymbolicValue,
+    pub ended_condition: SymbolicValue,
     /// The indices of the namelist variables that `text` names. If `text` names none, the indices of all namelist
     /// variables on which the tests depend.
     pub inputs: Vec<u32>,

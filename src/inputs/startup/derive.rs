@@ -10,10 +10,10 @@ use super::values::{SymbolicValue, ValueBuilder, ValueOperation};
 use crate::expression::DataOperator;
 
 /// Returns the conditions that the namelist variables must satisfy to avoid the failures in `trace`.
-pub(super) fn conditions(mut trace: ExecutionTrace<'_>) -> ProgramConditions {
+pub(super) fn derive_conditions(mut trace: ExecutionTrace<'_>) -> ProgramConditions {
     // The check assumes these to be true if they are unknown.
     let assumed: FxHashSet<SymbolicValue> =
-        trace.reads.iter().flat_map(|read| conjuncts(&trace.builder, &read.path)).collect();
+        trace.reads.iter().flat_map(|read| conjuncts(&trace.builder, &read.path_condition)).collect();
     let mut failures = std::mem::take(&mut trace.failures);
     // A failure that a later test on something else decides is not a condition on the input.
     failures.retain(|failure| {
@@ -26,14 +26,14 @@ pub(super) fn conditions(mut trace: ExecutionTrace<'_>) -> ProgramConditions {
     let (mut finder, mut printed) = (CauseFinder::default(), 0);
     for failure in &failures {
         // A condition that is tested in several places gets the message of the last test before the failure.
-        finder.messages.extend(trace.messages[printed..failure.messages].iter().copied());
-        printed = failure.messages;
+        finder.messages.extend(trace.messages[printed..failure.preceding_messages].iter().copied());
+        printed = failure.preceding_messages;
         let test = failure.path[innermost_test(&trace.builder, failure)].condition;
         for cause in finder.causes(&mut trace.builder, test) {
-            let Some(mut condition) = outline(&trace.builder, failure, &cause, &assumed) else { continue };
-            let key = [&condition.tests[..], &condition.guards, &condition.likely].concat();
+            let Some(mut condition) = condition_for_cause(&trace.builder, failure, &cause, &assumed) else { continue };
+            let key = [&condition.tests[..], &condition.guards, &condition.likely_guards].concat();
             if seen.insert(key) {
-                describe(&trace, &mut condition);
+                fill_text_and_inputs(&trace, &mut condition);
                 choose_message(&finder, &mut condition, test, &cause);
                 conditions.push(condition);
             }
@@ -45,12 +45,12 @@ pub(super) fn conditions(mut trace: ExecutionTrace<'_>) -> ProgramConditions {
             .tests
             .iter_mut()
             .chain(&mut condition.guards)
-            .chain(&mut condition.likely)
-            .chain([&mut condition.doubt, &mut condition.ended])
+            .chain(&mut condition.likely_guards)
+            .chain([&mut condition.doubt_condition, &mut condition.ended_condition])
     });
-    let paths = reads.iter_mut().flat_map(|read| &mut read.path);
+    let paths = reads.iter_mut().flat_map(|read| &mut read.path_condition);
     let allocations = inputs.iter_mut().flat_map(|input| &mut input.allocation);
-    let graph = builder.graph.restricted(condition_values.chain(paths).chain(allocations).collect());
+    let graph = builder.graph.subgraph(condition_values.chain(paths).chain(allocations).collect());
     ProgramConditions { graph, reads, inputs, conditions, missing_handlers }
 }
 
@@ -73,22 +73,22 @@ fn conjuncts(builder: &ValueBuilder, conditions: &[SymbolicValue]) -> Vec<Symbol
 }
 
 /// Returns `x` if a test has the form `x == constant`.
-fn compared(builder: &ValueBuilder, test: SymbolicValue) -> Option<SymbolicValue> {
+fn compared_operand(builder: &ValueBuilder, test: SymbolicValue) -> Option<SymbolicValue> {
     let (ValueOperation::Binary(DataOperator::Equal), &[left, right]) = builder.graph.parts(test)? else { return None };
     builder.graph.constant(right).map(|_| left)
 }
 
 /// Returns whether a test has the form `flag`, `.not. flag` or `mode == constant` for a namelist variable.
 fn is_switch(builder: &ValueBuilder, test: SymbolicValue) -> bool {
-    builder.is_input(builder.negated(test).or_else(|| compared(builder, test)).unwrap_or(test))
+    builder.is_input(builder.negated_operand(test).or_else(|| compared_operand(builder, test)).unwrap_or(test))
 }
 
 /// Builds the condition for one cause of a failure, by dividing the tests on its path into `tests`, `guards` and
-/// `likely`. Returns `None` if no namelist file can make the tests true.
+/// `likely_guards`. Returns `None` if no namelist file can make the tests true.
 ///
 /// `tests` holds the cause, the other tests in the same procedure, and the tests in callers that satisfy `is_switch`.
 /// Apart from the cause, it omits tests that also guard a READ.
-fn outline(
+fn condition_for_cause(
     builder: &ValueBuilder,
     failure: &ReachedFailure,
     cause: &[SymbolicValue],
@@ -110,11 +110,11 @@ fn outline(
         }
     }
     // In the case `n == 2`, the earlier cases for `n` need not be stated.
-    let selectors: Vec<SymbolicValue> = tests.iter().filter_map(|&test| compared(builder, test)).collect();
+    let selectors: Vec<SymbolicValue> = tests.iter().filter_map(|&test| compared_operand(builder, test)).collect();
     let is_earlier_case = |test: &SymbolicValue| {
         builder
-            .negated(*test)
-            .and_then(|case| compared(builder, case))
+            .negated_operand(*test)
+            .and_then(|case| compared_operand(builder, case))
             .is_some_and(|selector| selectors.contains(&selector))
     };
     guards.extend(tests.iter().copied().filter(is_earlier_case));
@@ -122,20 +122,20 @@ fn outline(
     tests.reverse();
     (!tests.is_empty()).then(|| StartupCondition {
         text: None,
-        place: failure.place.clone(),
+        location: failure.location.clone(),
         message: failure.message.clone(),
         consequence: failure.consequence,
         tests,
         guards,
-        likely: likely_tests,
-        doubt: failure.doubt,
-        ended: failure.ended,
+        likely_guards: likely_tests,
+        doubt_condition: failure.doubt_condition,
+        ended_condition: failure.ended_condition,
         inputs: Vec::new(),
     })
 }
 
 /// Fills in the `text` and `inputs` fields of a condition.
-fn describe(trace: &ExecutionTrace<'_>, condition: &mut StartupCondition) {
+fn fill_text_and_inputs(trace: &ExecutionTrace<'_>, condition: &mut StartupCondition) {
     let outermost_first: Vec<SymbolicValue> = condition.stated_tests().iter().rev().copied().collect();
     let (text, names) = violated_condition(trace, &outermost_first);
     let mut inputs = trace.builder.graph.inputs(&outermost_first);

@@ -10,7 +10,7 @@ use rustc_hash::FxHashSet;
 use super::check::{FileEvaluation, ViolatedCondition};
 use super::conditions::{Consequence, ProgramConditions, StartupCondition, StartupConditions};
 use crate::check::stop_text;
-use crate::data::{DataPosition, GivenGroup, quoted};
+use crate::data::{DataPosition, SuppliedGroup, text_for_message};
 use crate::rules;
 
 /// The result of checking a namelist file against the conditions that the programs place on its values.
@@ -20,7 +20,7 @@ pub(crate) struct ConditionFindings {
     pub findings: Vec<Finding>,
     /// The position of each reported value, paired with the `file:line` of each statement that fails because of the
     /// value.
-    pub places: Vec<(DataPosition, String)>,
+    pub failing_positions: Vec<(DataPosition, String)>,
     pub coverage: ConditionCoverage,
 }
 
@@ -50,7 +50,7 @@ impl StartupConditions {
     ///
     /// Each group is checked against the program that reads most of the file's groups. If there are several such
     /// programs, a value is wrong only if it is wrong for all of them.
-    pub(crate) fn check(&self, groups: &[GivenGroup], path: &Path, text: &[u8]) -> ConditionFindings {
+    pub(crate) fn check(&self, groups: &[SuppliedGroup], path: &Path, text: &[u8]) -> ConditionFindings {
         let verdicts: Vec<ProgramVerdict<'_>> =
             self.programs.iter().filter_map(|program| verdict(program, groups)).collect();
         let (mut findings, mut reported, mut best_verdicts) = (Vec::new(), FxHashSet::default(), Vec::new());
@@ -80,7 +80,7 @@ impl StartupConditions {
                     && rivals(group).iter().all(has_same_violation)
                     && reported.insert(culprit(violation))
                 {
-                    findings.push(finding(violation, strongest(violation, verdict), path, text));
+                    findings.push(finding(violation, strongest_condition(violation, verdict), path, text));
                 }
             }
         }
@@ -89,8 +89,8 @@ impl StartupConditions {
             .flat_map(|verdict| &verdict.violations)
             .filter(|violation| reported.contains(&culprit(violation)));
         let locations =
-            reported_violations.map(|violation| (culprit(violation).0, violation.condition.place.clone())).collect();
-        ConditionFindings { findings, places: locations, coverage: coverage(&best_verdicts) }
+            reported_violations.map(|violation| (culprit(violation).0, violation.condition.location.clone())).collect();
+        ConditionFindings { findings, failing_positions: locations, coverage: coverage(&best_verdicts) }
     }
 }
 
@@ -100,7 +100,7 @@ fn coverage(verdicts: &[&ProgramVerdict<'_>]) -> ConditionCoverage {
         let conditions = verdicts.iter().flat_map(|verdict| &verdict.conditions);
         conditions
             .filter(|(_, is_decided)| *is_decided == wants_decided)
-            .map(|(condition, _)| (&condition.place, &condition.text))
+            .map(|(condition, _)| (&condition.location, &condition.text))
             .collect()
     });
     ConditionCoverage {
@@ -110,7 +110,7 @@ fn coverage(verdicts: &[&ProgramVerdict<'_>]) -> ConditionCoverage {
     }
 }
 
-fn verdict<'a>(program: &'a ProgramConditions, groups: &'a [GivenGroup]) -> Option<ProgramVerdict<'a>> {
+fn verdict<'a>(program: &'a ProgramConditions, groups: &'a [SuppliedGroup]) -> Option<ProgramVerdict<'a>> {
     let names = groups.iter().map(|group| group.name.as_str());
     let read: FxHashSet<&str> = names.filter(|name| program.reads.iter().any(|read| read.group == *name)).collect();
     if read.is_empty() {
@@ -130,16 +130,16 @@ fn verdict<'a>(program: &'a ProgramConditions, groups: &'a [GivenGroup]) -> Opti
 /// Returns the position and the variable name to which a violation is attributed. The file may or may not set the
 /// variable.
 fn culprit<'a>(violation: &ViolatedCondition<'a>) -> (DataPosition, &'a str) {
-    (violation.value.map_or(violation.group.place, |value| value.place), violation.variable)
+    (violation.value.map_or(violation.group.position, |value| value.position), violation.variable)
 }
 
 /// Returns the strongest form of a violated condition. The candidates are the other conditions that the value violates,
 /// and the conditions on its variable from other paths to the same statement.
-fn strongest<'a>(violation: &ViolatedCondition<'a>, verdict: &ProgramVerdict<'a>) -> &'a StartupCondition {
+fn strongest_condition<'a>(violation: &ViolatedCondition<'a>, verdict: &ProgramVerdict<'a>) -> &'a StartupCondition {
     let ProgramVerdict { program, violations, .. } = verdict;
     let is_culprit = |&input: &u32| program.inputs[input as usize].name == violation.variable;
     let colocated_conditions =
-        program.conditions.iter().filter(|condition| condition.place == violation.condition.place);
+        program.conditions.iter().filter(|condition| condition.location == violation.condition.location);
     let similar_violations = violations
         .iter()
         .filter(|candidate| culprit(candidate) == culprit(violation) && candidate.doubt == violation.doubt);
@@ -156,7 +156,7 @@ fn finding(
     path: &Path,
     text: &[u8],
 ) -> Finding {
-    let ViolatedCondition { condition, group, value, variable, read, doubt: reason } = *violation;
+    let ViolatedCondition { condition, group, value, variable, read_location: read, doubt: reason } = *violation;
     let value_bytes = value.and_then(|value| text.get(value.range.clone()));
     let violates = match &quoted_condition.text {
         Some(text) => format!("violates the condition '{text}'"),
@@ -164,7 +164,7 @@ fn finding(
     };
     let (length, message) = match value_bytes {
         Some(bytes) => {
-            let value_text = quoted(bytes);
+            let value_text = text_for_message(bytes);
             let quoted_value = if value_text.starts_with(['\'', '"']) { value_text } else { format!("'{value_text}'") };
             (bytes.len(), format!("{quoted_value} {violates}"))
         }
@@ -174,8 +174,8 @@ fn finding(
     let end = LineColumn { line, column: column.saturating_add(u32::try_from(length).unwrap_or(u32::MAX)) };
     let location = Location { path: path.to_path_buf(), start: LineColumn { line, column }, end };
     let mut finding = Finding::new(&rules::BREAKS_CONDITION, location, message);
-    finding.concerns(variable);
-    let (code_location, message) = (&condition.place, &condition.message);
+    finding.add_subject(variable);
+    let (code_location, message) = (&condition.location, &condition.message);
     let failure = match condition.consequence {
         Consequence::Stop => stop_text(code_location, message),
         Consequence::FixedBound | Consequence::AllocatedBound => {
@@ -183,13 +183,13 @@ fn finding(
         }
         Consequence::NegativeExtent => format!("'{message}' is allocated with a negative extent at {code_location}"),
     };
-    finding.remark(format!("{failure}; the value is read at {read}"));
-    if quoted_condition.place != *code_location {
-        finding.remark(format!("The quoted condition is required at {}", quoted_condition.place));
+    finding.add_remark(format!("{failure}; the value is read at {read}"));
+    if quoted_condition.location != *code_location {
+        finding.add_remark(format!("The quoted condition is required at {}", quoted_condition.location));
     }
     if let Some(reason) = reason {
-        finding.lower(reason);
+        finding.lower_severity(reason);
     }
-    finding.record("read", &read);
+    finding.add_record("read", &read);
     finding
 }

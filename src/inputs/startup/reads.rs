@@ -5,14 +5,14 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::check::FileEvaluation;
 use super::conditions::StartupConditions;
-use crate::data::GivenGroup;
+use crate::data::SuppliedGroup;
 use crate::reasons::InputReason;
 
 /// The facts that hold at all the READs of a group that symbolic execution reached.
 #[derive(Debug, Default)]
 pub(crate) struct ReadContext<'a> {
     /// The READ statements, as `file:line`.
-    pub places: FxHashSet<&'a str>,
+    pub read_locations: FxHashSet<&'a str>,
     /// The reason why the group may not be read with the file's values.
     pub doubt: Option<InputReason>,
     /// The allocated bounds of each variable, if they are known and the same at every READ that may be executed.
@@ -21,7 +21,7 @@ pub(crate) struct ReadContext<'a> {
 
 impl StartupConditions {
     /// Returns the context in which each group is read, by the group's name, in a run on a file with these groups.
-    pub(crate) fn read_contexts(&self, groups: &[GivenGroup]) -> FxHashMap<&str, ReadContext<'_>> {
+    pub(crate) fn read_contexts(&self, groups: &[SuppliedGroup]) -> FxHashMap<&str, ReadContext<'_>> {
         let mut contexts: FxHashMap<&str, ReadContext<'_>> = FxHashMap::default();
         for program in &self.programs {
             let mut evaluation = FileEvaluation::new(program, groups, false);
@@ -30,7 +30,7 @@ impl StartupConditions {
                 let reason = evaluation.doubt_about(read);
                 let context =
                     contexts.entry(&read.group).or_insert(ReadContext { doubt: reason, ..ReadContext::default() });
-                context.places.insert(&read.place);
+                context.read_locations.insert(&read.location);
                 if matches!(reason, Some(InputReason::SwitchedOff)) {
                     continue;
                 }

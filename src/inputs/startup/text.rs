@@ -3,24 +3,25 @@
 use super::run::ExecutionTrace;
 use super::values::{SymbolicValue, ValueOperation};
 use crate::evaluate::Data;
-use crate::expression::{DataExpression, DataSubscript, DataVariable, DataVariableId, text};
+use crate::expression::{DataExpression, DataSubscript, DataVariable, DataVariableId, expression_text};
 
 /// The maximum number of operators and function calls that are printed for one branch condition.
-const MAX_WRITTEN: usize = 150;
+const MAX_PRINTED_OPERATIONS: usize = 150;
 /// The maximum length of the text of a condition. A longer text would not help the user.
 const MAX_LENGTH: usize = 320;
 
 /// Returns the Fortran text of the condition that at least one of `tests` is false, or `None` if the text is too long
 /// or incomplete. Also returns the names of the variables in the condition.
 pub(super) fn violated_condition(trace: &ExecutionTrace<'_>, tests: &[SymbolicValue]) -> (Option<String>, Vec<String>) {
-    let mut writer = ConditionWriter { trace, variables: Vec::new(), written: 0 };
+    let mut writer = ConditionWriter { trace, variables: Vec::new(), operation_count: 0 };
     let mut condition = DataExpression::logical(false);
     for &test in tests {
-        writer.written = 0;
+        writer.operation_count = 0;
         condition = condition.or(writer.expression(test).not());
     }
     let is_complete = !condition.has_unknown() && !matches!(condition, DataExpression::Constant(_));
-    let text = Some(text(&condition, &writer.variables, true)).filter(|text| is_complete && text.len() <= MAX_LENGTH);
+    let text = Some(expression_text(&condition, &writer.variables, true))
+        .filter(|text| is_complete && text.len() <= MAX_LENGTH);
     (text, writer.variables.into_iter().map(|variable| variable.name).collect())
 }
 
@@ -28,7 +29,7 @@ struct ConditionWriter<'a> {
     trace: &'a ExecutionTrace<'a>,
     variables: Vec<DataVariable>,
     /// The number of operations of the current test that have been printed so far.
-    written: usize,
+    operation_count: usize,
 }
 
 impl ConditionWriter<'_> {
@@ -51,8 +52,8 @@ impl ConditionWriter<'_> {
     }
 
     fn expression(&mut self, value: SymbolicValue) -> DataExpression {
-        self.written += 1;
-        if self.written > MAX_WRITTEN {
+        self.operation_count += 1;
+        if self.operation_count > MAX_PRINTED_OPERATIONS {
             return DataExpression::Unknown;
         }
         let expanded = self.operation(value);
@@ -80,13 +81,13 @@ impl ConditionWriter<'_> {
                 DataExpression::binary(operator, self.expression(left), self.expression(right))
             }
             (ValueOperation::Function(name), _) => {
-                DataExpression::Call(graph.function(name).to_owned(), self.list(operands))
+                DataExpression::Call(graph.function_name(name).to_owned(), self.list(operands))
             }
             (ValueOperation::Convert(_), &[operand]) => self.expression(operand),
             (ValueOperation::Array, _) => DataExpression::Array(self.list(operands)),
             (ValueOperation::Substring, &[text, from, to]) => {
                 let (text, from) = (self.expression(text), self.expression(from));
-                DataExpression::Substring(Box::new(text), Box::new(from), self.optional(to).map(Box::new))
+                DataExpression::Substring(Box::new(text), Box::new(from), self.optional_expression(to).map(Box::new))
             }
             (ValueOperation::Select(_), &[array, _]) => DataExpression::Variable(self.variable(array)?),
             (ValueOperation::Select(ranges), [array, _, subscripts @ ..]) => {
@@ -100,7 +101,7 @@ impl ConditionWriter<'_> {
         values.iter().map(|&value| self.expression(value)).collect()
     }
 
-    fn optional(&mut self, value: SymbolicValue) -> Option<DataExpression> {
+    fn optional_expression(&mut self, value: SymbolicValue) -> Option<DataExpression> {
         (value != SymbolicValue::OMITTED).then(|| self.expression(value))
     }
 
@@ -108,9 +109,14 @@ impl ConditionWriter<'_> {
         let mut subscripts = Vec::new();
         loop {
             let (subscript, rest) = match operands {
-                [first, last, step, rest @ ..] if (ranges >> subscripts.len()) & 1 == 1 => {
-                    (DataSubscript::Range(self.optional(*first), self.optional(*last), self.optional(*step)), rest)
-                }
+                [first, last, step, rest @ ..] if (ranges >> subscripts.len()) & 1 == 1 => (
+                    DataSubscript::Range(
+                        self.optional_expression(*first),
+                        self.optional_expression(*last),
+                        self.optional_expression(*step),
+                    ),
+                    rest,
+                ),
                 [index, rest @ ..] => (DataSubscript::Index(self.expression(*index)), rest),
                 [] => return subscripts,
             };

@@ -19,7 +19,7 @@ use super::uses::IndexUse;
 
 /// If at least this many calls in a file pass a value of an unexpected axis to the same dummy argument, the deviation
 /// counts as intended.
-const MIN_CONVENTION: usize = 3;
+const MIN_CALLS_FOR_CONVENTION: usize = 3;
 /// The number of arguments or dimensions in a call that must agree on an axis to outweigh a single argument that
 /// disagrees.
 const MIN_MAJORITY: usize = 3;
@@ -51,7 +51,7 @@ struct BindingConflict<'b, 'c> {
     witness: Option<&'b AxisBinding<'c>>,
     expected: &'c [usize],
     /// The number of the call's arguments and dimensions that supply the expected axis.
-    agreeing: usize,
+    agreeing_arguments: usize,
     contrast: Contrast,
 }
 
@@ -68,19 +68,19 @@ pub(super) fn findings(file: &AxisFile<'_>) -> Vec<Finding> {
             *repeats.entry(key).or_default() += 1;
             findings.extend(finding(file, call, first, &conflicts).map(|finding| (key, call, finding)));
         } else if !bindings.is_empty() {
-            consistent.extend(alternatives(call));
+            consistent.extend(alternatives_key(call));
         }
     }
     findings.retain(|(key, call, _)| {
-        repeats[key] < MIN_CONVENTION && alternatives(call).is_none_or(|key| !consistent.contains(&key))
+        repeats[key] < MIN_CALLS_FOR_CONVENTION && alternatives_key(call).is_none_or(|key| !consistent.contains(&key))
     });
     findings.into_iter().map(|(.., finding)| finding).collect()
 }
 
 /// Returns a key that is equal for calls that are in branches of the same construct and pass the same arguments, in any
 /// order. Such calls choose the order of the axes at run time.
-fn alternatives(call: &CallWithAxes) -> Option<(ConstructId, &str, Vec<usize>)> {
-    let construct = call.choice?;
+fn alternatives_key(call: &CallWithAxes) -> Option<(ConstructId, &str, Vec<usize>)> {
+    let construct = call.branching_construct?;
     let identity = |argument: &ArgumentSite| match argument.value {
         PassedValue::Integer(index) => 2 * index.set,
         PassedValue::Array(array, _) | PassedValue::Element(array) => 2 * array + 1,
@@ -181,7 +181,7 @@ fn conflicts<'b, 'c>(file: &AxisFile<'_>, bindings: &'b [AxisBinding<'c>]) -> Ve
             CalleeAxis::Inferred(_) | CalleeAxis::Size(_) => (Some(winner), winner.actual_variables, rank(winner).0),
         };
         let contrast = file.model.contrast(binding.actual_variables, expected)?;
-        Some(BindingConflict { binding, witness, expected, agreeing, contrast })
+        Some(BindingConflict { binding, witness, expected, agreeing_arguments: agreeing, contrast })
     };
     bindings.iter().filter_map(conflict).collect()
 }
@@ -189,7 +189,7 @@ fn conflicts<'b, 'c>(file: &AxisFile<'_>, bindings: &'b [AxisBinding<'c>]) -> Ve
 /// Returns the reason why a conflict may be intended, if it is not one half of an exchange of two axes.
 fn lone_conflict_doubt(conflict: &BindingConflict<'_, '_>) -> Option<AxisReason> {
     let AxisBinding { dummy, formal_variables, .. } = *conflict.binding;
-    if conflict.agreeing < MIN_MAJORITY {
+    if conflict.agreeing_arguments < MIN_MAJORITY {
         Some(AxisReason::FewAgree)
     } else if dummy.is_array && dummy.variables.len() == 1 {
         Some(AxisReason::WorkVector)
@@ -243,7 +243,7 @@ fn finding(
     };
     let mut finding = file.finding(&WRONG_AXIS_ARGUMENT, call.statement, reason, message);
     for subject in [&actual, swapped.as_deref().unwrap_or(dummy), callee] {
-        finding.concerns(subject);
+        finding.add_subject(subject);
     }
     for argument_conflicts in
         conflicts.chunk_by(|left, right| left.binding.argument.position == right.binding.argument.position)
@@ -256,8 +256,11 @@ fn finding(
     if let Some(witness) = first.witness.filter(|witness| witness.argument.position != binding.argument.position) {
         finding.cite(file.location(witness.argument.span), format!("passed as '{}'", witness.dummy.name));
     }
-    if first.agreeing > 1 {
-        finding.remark(format!("The call supplies the expected axis in {}", counted(first.agreeing, "other place")));
+    if first.agreeing_arguments > 1 {
+        finding.add_remark(format!(
+            "The call supplies the expected axis in {}",
+            counted(first.agreeing_arguments, "other place")
+        ));
     }
     file.explain_contrast(&mut finding, binding.actual_variables, first.expected);
     Some(finding)

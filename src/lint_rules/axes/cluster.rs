@@ -16,37 +16,37 @@ const LINKS_PER_OPPOSITION: u32 = 2;
 const MAX_MASS_PER_LINK: u32 = 20;
 /// The number of passes that try to merge groups. Evidence that was too weak in one pass may suffice in the next, after
 /// its two nodes have joined larger groups.
-const PASSES: usize = 3;
+const MAX_PASSES: usize = 3;
 
 /// The total weights of the evidence for and against two nodes or groups sharing an axis.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Balance {
+pub(super) struct EvidenceBalance {
     /// The weight of the evidence for the same axis.
     pub links: u32,
     /// The weight of the evidence for different axes.
     pub opposition: u32,
 }
 
-impl Balance {
+impl EvidenceBalance {
     /// Adds another balance.
-    pub(super) fn add(&mut self, other: Balance) {
+    pub(super) fn add(&mut self, other: EvidenceBalance) {
         self.links = self.links.saturating_add(other.links);
         self.opposition = self.opposition.saturating_add(other.opposition);
     }
 }
 
 /// Two nodes, which may be equal, and the evidence between them.
-pub(super) type BalancedEdge = (usize, usize, Balance);
+pub(super) type BalancedEdge = (usize, usize, EvidenceBalance);
 
 /// A partition of the nodes. A group is identified by one of its nodes.
 pub(super) struct NodeGroups {
     parents: Vec<usize>,
     /// For each group, the evidence between it and each other group.
-    neighbours: Vec<FxHashMap<usize, Balance>>,
+    neighbours: Vec<FxHashMap<usize, EvidenceBalance>>,
     /// For each group, the total weight of the evidence that its nodes share an axis.
     masses: Vec<u32>,
     /// For each group, the axis that the configuration states for it.
-    stated: Vec<Option<usize>>,
+    stated_axes: Vec<Option<usize>>,
 }
 
 impl NodeGroups {
@@ -55,7 +55,7 @@ impl NodeGroups {
     pub(super) fn new(edges: &[BalancedEdge], stated_axes: Vec<Option<usize>>) -> Self {
         let count = stated_axes.len();
         let (parents, neighbours) = ((0..count).collect(), vec![FxHashMap::default(); count]);
-        let mut groups = NodeGroups { parents, neighbours, masses: vec![0; count], stated: stated_axes };
+        let mut groups = NodeGroups { parents, neighbours, masses: vec![0; count], stated_axes };
         for &(left, right, balance) in edges {
             if left == right {
                 groups.masses[left] += balance.links;
@@ -66,13 +66,13 @@ impl NodeGroups {
         }
         let mut first_nodes = FxHashMap::default();
         for node in 0..count {
-            if let Some(axis) = groups.stated[node] {
+            if let Some(axis) = groups.stated_axes[node] {
                 groups.merge(groups.group(*first_nodes.entry(axis).or_insert(node)), node);
             }
         }
         let mut links: Vec<&BalancedEdge> = edges.iter().filter(|edge| edge.2.links > 0).collect();
         links.sort_by_key(|edge| Reverse(edge.2.links));
-        for _ in 0..PASSES {
+        for _ in 0..MAX_PASSES {
             for &&(left, right, _) in &links {
                 let (left, right) = (groups.group(left), groups.group(right));
                 if left != right && groups.belong_together(left, right) {
@@ -103,15 +103,15 @@ impl NodeGroups {
         self.masses[group]
     }
 
-    fn balance(&self, left: usize, right: usize) -> Balance {
+    fn balance(&self, left: usize, right: usize) -> EvidenceBalance {
         self.neighbours[left].get(&right).copied().unwrap_or_default()
     }
 
     fn belong_together(&self, left: usize, right: usize) -> bool {
-        let Balance { links, opposition } = self.balance(left, right);
+        let EvidenceBalance { links, opposition } = self.balance(left, right);
         links > opposition.saturating_mul(LINKS_PER_OPPOSITION)
             && links.saturating_mul(MAX_MASS_PER_LINK) >= self.masses[left].min(self.masses[right])
-            && (self.stated[left].is_none() || self.stated[right].is_none())
+            && (self.stated_axes[left].is_none() || self.stated_axes[right].is_none())
     }
 
     fn merge(&mut self, mut survivor: usize, mut absorbed: usize) {
@@ -122,7 +122,7 @@ impl NodeGroups {
             (survivor, absorbed) = (absorbed, survivor);
         }
         self.parents[absorbed] = survivor;
-        self.stated[survivor] = self.stated[survivor].or(self.stated[absorbed]);
+        self.stated_axes[survivor] = self.stated_axes[survivor].or(self.stated_axes[absorbed]);
         self.masses[survivor] += self.masses[absorbed];
         for (neighbour, balance) in std::mem::take(&mut self.neighbours[absorbed]) {
             self.neighbours[neighbour].remove(&absorbed);

@@ -9,7 +9,7 @@ use camfort_project::workspace::FileView;
 use rustc_hash::FxHashMap;
 
 use super::file::AxisFile;
-use super::model::{Contrast, ProgramAxes, written};
+use super::model::{Contrast, ProgramAxes, display_name};
 use super::sites::TupleRole;
 
 /// An array in a reference or a declaration, with the axes of its dimensions.
@@ -56,12 +56,13 @@ pub fn dump(view: &FileView<'_>, model: &ProgramAxes) -> String {
     let mut text = String::new();
     for &axis in &axes {
         let suffix = if model.axes[axis].is_stated { ", stated" } else { "" };
-        let _ = writeln!(text, "axis {}{suffix}\n  members: {}", name(axis).unwrap_or_default(), members(model, axis));
+        let _ =
+            writeln!(text, "axis {}{suffix}\n  members: {}", name(axis).unwrap_or_default(), members_text(model, axis));
         for &other_axis in &axes {
             let Some(contrast) = model.contrast_of_axes(axis, other_axis) else { continue };
             let verb = if contrast == Contrast::Doubtful { "may differ" } else { "differs" };
             let (pair, other_name) = (model.pair(axis, other_axis), name(other_axis).unwrap_or_default());
-            let (separating, mixing) = (counted(pair.separating, "procedure"), pair.mixing);
+            let (separating, mixing) = (counted(pair.separating_procedures, "procedure"), pair.mixing_procedures);
             let _ = writeln!(text, "  {verb} from axis {other_name}: kept apart in {separating}, mixed in {mixing}");
         }
     }
@@ -77,11 +78,11 @@ pub fn dump(view: &FileView<'_>, model: &ProgramAxes) -> String {
 }
 
 /// Lists the variable names on an axis, each with the weight of its evidence, the heaviest first.
-fn members(model: &ProgramAxes, axis: usize) -> String {
+fn members_text(model: &ProgramAxes, axis: usize) -> String {
     let mut weights: FxHashMap<String, u32> = FxHashMap::default();
     for (variable, member) in model.variables.iter().zip(&model.members) {
         if let Some(member) = member.filter(|member| member.axis == axis) {
-            let weight = weights.entry(written(&variable.key)).or_default();
+            let weight = weights.entry(display_name(&variable.key)).or_default();
             *weight = member.weight.max(*weight);
         }
     }

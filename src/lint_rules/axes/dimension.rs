@@ -28,11 +28,11 @@ pub(super) struct DimensionAxis {
     pub witnesses: Vec<usize>,
     /// The number of loops and statements that use variables to index the dimension, whether or not the variables have
     /// an axis.
-    pub subscripts: u32,
+    pub subscript_count: u32,
     /// The number of loops and statements whose subscripts are on the axis.
-    pub agreeing: u32,
+    pub agreeing_count: u32,
     /// The number of loops and statements whose subscripts are on another axis.
-    pub deviating: u32,
+    pub deviating_count: u32,
     /// The number of procedures in which a subscript of this dimension is on another axis.
     pub deviating_procedures: usize,
 }
@@ -49,9 +49,8 @@ pub(super) fn dimension_axes(
     axis_of: &dyn Fn(&[usize]) -> Option<usize>,
 ) -> Vec<Option<DimensionAxis>> {
     // `allocate (a(1,1))` next to another allocation serves runs that do not need the array.
-    let bounds = |dimension: usize| {
-        dimensions[dimension].declared.iter().filter(|declaration| !declaration.variables.is_empty())
-    };
+    let bounds =
+        |dimension: usize| dimensions[dimension].bounds.iter().filter(|declaration| !declaration.variables.is_empty());
     let declared_axis = |dimension: usize| {
         let axis = axis_of(&bounds(dimension).next()?.variables)?;
         bounds(dimension).all(|declaration| axis_of(&declaration.variables) == Some(axis)).then_some(axis)
@@ -87,7 +86,7 @@ fn dimension_axis(
     axis_of: &dyn Fn(&[usize]) -> Option<usize>,
 ) -> Option<DimensionAxis> {
     let uses: Vec<(usize, &DimensionUse)> =
-        evidence.used.iter().filter_map(|usage| Some((axis_of(&usage.variables)?, usage))).collect();
+        evidence.subscripts.iter().filter_map(|usage| Some((axis_of(&usage.variables)?, usage))).collect();
     let votes =
         |axis: usize| uses.iter().filter(|(use_axis, _)| *use_axis == axis).map(|(_, usage)| usage.count).sum::<u32>();
     let total: u32 = uses.iter().map(|(_, usage)| usage.count).sum();
@@ -118,9 +117,9 @@ fn dimension_axis(
         axis,
         basis,
         witnesses: witness.variables.clone(),
-        subscripts: evidence.used.iter().map(|usage| usage.count).sum(),
-        agreeing: votes(axis),
-        deviating: total - votes(axis),
+        subscript_count: evidence.subscripts.iter().map(|usage| usage.count).sum(),
+        agreeing_count: votes(axis),
+        deviating_count: total - votes(axis),
         deviating_procedures: procedures.len(),
     })
 }

@@ -59,27 +59,27 @@ pub(super) struct Tie {
 /// The relations (ties) between variables with their weights as evidence, in the order of their first occurrence.
 #[derive(Debug, Default)]
 pub(super) struct TieWeights {
-    pub all: Vec<(Tie, u32)>,
+    pub weights: Vec<(Tie, u32)>,
     positions: FxHashMap<Tie, usize>,
 }
 
 impl TieWeights {
     /// Returns the weight of a tie for updating. A new tie has the weight 0.
-    pub(super) fn weight(&mut self, mut tie: Tie) -> &mut u32 {
+    pub(super) fn weight_mut(&mut self, mut tie: Tie) -> &mut u32 {
         if matches!(tie.kind, TieKind::Shared | TieKind::SharedArray | TieKind::Opposed) && tie.left > tie.right {
             (tie.left, tie.right) = (tie.right, tie.left);
         }
         let position = *self.positions.entry(tie).or_insert_with(|| {
-            self.all.push((tie, 0));
-            self.all.len() - 1
+            self.weights.push((tie, 0));
+            self.weights.len() - 1
         });
-        &mut self.all[position].1
+        &mut self.weights[position].1
     }
 
     /// Adds to the weight of a tie, up to the limit for one procedure.
     pub(super) fn add(&mut self, tie: Tie, weight: u32) {
         let limit = if tie.kind.is_opposition() { MAX_OPPOSITION_WEIGHT } else { MAX_LINK_WEIGHT };
-        let total = self.weight(tie);
+        let total = self.weight_mut(tie);
         *total = limit.min(*total + weight);
     }
 
@@ -98,12 +98,12 @@ impl TieWeights {
     /// bounds have no variables, the most frequent subscript takes their place.
     pub(super) fn link_dimensions(&mut self, kind: TieKind, dimensions: &[DimensionEvidence]) {
         for dimension in dimensions {
-            let declared = dimension.declared.iter().find(|bounds| !bounds.variables.is_empty());
+            let declared = dimension.bounds.iter().find(|bounds| !bounds.variables.is_empty());
             // A vector of constant or computed size is often a buffer for anything.
-            let is_buffer = dimensions.len() == 1 && !dimension.declared.is_empty();
-            let most_used = || dimension.used.iter().max_by_key(|usage| usage.count).filter(|_| !is_buffer);
+            let is_buffer = dimensions.len() == 1 && !dimension.bounds.is_empty();
+            let most_used = || dimension.subscripts.iter().max_by_key(|usage| usage.count).filter(|_| !is_buffer);
             let Some(anchor) = declared.or_else(most_used) else { continue };
-            for usage in dimension.declared.iter().chain(&dimension.used) {
+            for usage in dimension.bounds.iter().chain(&dimension.subscripts) {
                 let count = usage.count - u32::from(std::ptr::eq(usage, anchor));
                 if count > 0 {
                     self.link(kind, usage.procedure, &anchor.variables, &usage.variables, count);
@@ -127,9 +127,9 @@ pub(super) struct DimensionUse {
 pub(super) struct DimensionEvidence {
     /// The bounds in declarations and allocations. Bounds that are literals or too complex to analyse have no
     /// variables.
-    pub declared: Vec<DimensionUse>,
+    pub bounds: Vec<DimensionUse>,
     /// The subscripts and sections that have variables.
-    pub used: Vec<DimensionUse>,
+    pub subscripts: Vec<DimensionUse>,
 }
 
 /// A dummy argument.
@@ -172,9 +172,9 @@ pub struct FileAxes {
     pub(super) calls: Vec<CallEvidence>,
     /// Each pair holds a procedure and a variable that the procedure uses as a bound or subscript in two dimensions of
     /// one array, as in `a(n,n)`.
-    pub(super) squares: Vec<(usize, usize)>,
-    /// See [`FileSites::resized`].
-    pub(super) resized: Vec<(usize, Option<usize>)>,
+    pub(super) square_uses: Vec<(usize, usize)>,
+    /// See [`FileSites::resized_extents`].
+    pub(super) resized_extents: Vec<(usize, Option<usize>)>,
     pub(super) lengths: Vec<LengthFact>,
 }
 
@@ -188,7 +188,7 @@ pub(super) fn collect(view: &FileView<'_>) -> FileAxes {
     for (array, dimensions) in sites.arrays.iter().zip(dimensions) {
         // An include file declares its arrays again in every file that can use them.
         let is_needed = |dimension: &DimensionEvidence| {
-            !dimension.used.is_empty() || !dimension.declared.is_empty() && !array.key.starts_with("::")
+            !dimension.subscripts.is_empty() || !dimension.bounds.is_empty() && !array.key.starts_with("::")
         };
         if !array.is_shared {
             ties.link_dimensions(TieKind::Shared, &dimensions);
@@ -201,13 +201,23 @@ pub(super) fn collect(view: &FileView<'_>) -> FileAxes {
     let mut definitions: Vec<_> = sites.assignments.iter().map(|site| (site.variable, copied(&site.value))).collect();
     definitions.dedup();
     let calls = call_evidence(&sites);
-    let squares = squares(&sites);
-    let lengths = lengths::facts(&sites);
-    let FileSites { variables, resized, .. } = sites;
-    FileAxes { variables, units, ties: ties.all, definitions, arrays, calls, squares, resized, lengths }
+    let squares = square_uses(&sites);
+    let lengths = lengths::length_facts(&sites);
+    let FileSites { variables, resized_extents: resized, .. } = sites;
+    FileAxes {
+        variables,
+        units,
+        ties: ties.weights,
+        definitions,
+        arrays,
+        calls,
+        square_uses: squares,
+        resized_extents: resized,
+        lengths,
+    }
 }
 
-fn squares(sites: &FileSites) -> Vec<(usize, usize)> {
+fn square_uses(sites: &FileSites) -> Vec<(usize, usize)> {
     let (mut squares, mut seen) = (Vec::new(), FxHashSet::default());
     for tuple in &sites.tuples {
         for (position, index) in tuple.indices.iter().enumerate() {
@@ -240,7 +250,7 @@ pub(super) fn dimension_evidence(sites: &FileSites) -> Vec<Vec<DimensionEvidence
                 continue;
             }
             let evidence = &mut arrays[tuple.array][dimension];
-            let uses = if is_declaration { &mut evidence.declared } else { &mut evidence.used };
+            let uses = if is_declaration { &mut evidence.bounds } else { &mut evidence.subscripts };
             let position = *positions.entry(key).or_insert_with(|| {
                 let variables = sites.sets[index.set].clone();
                 uses.push(DimensionUse { procedure: tuple.unit.index(), variables, count: 0 });
@@ -267,7 +277,7 @@ fn direct_ties(tree: &Tree, sites: &FileSites, arrays: &[Vec<DimensionEvidence>]
     };
     for tuple in &sites.tuples {
         let bounds = |dimension: usize| {
-            let first = arrays[tuple.array][dimension].declared.first();
+            let first = arrays[tuple.array][dimension].bounds.first();
             first.map(|bounds| &bounds.variables).filter(|variables| !variables.is_empty())
         };
         for (first, second) in (0..tuple.indices.len()).flat_map(|first| (0..first).map(move |second| (first, second)))
@@ -283,7 +293,7 @@ fn direct_ties(tree: &Tree, sites: &FileSites, arrays: &[Vec<DimensionEvidence>]
     }
 
     let mut ties = TieWeights::default();
-    for (tie, weight) in set_ties.all {
+    for (tie, weight) in set_ties.weights {
         let (left_set, right_set) = (&sites.sets[tie.left], &sites.sets[tie.right]);
         for (left, right) in left_set.iter().flat_map(|&left| right_set.iter().map(move |&right| (left, right))) {
             let is_tied = if !tie.kind.is_opposition() {
@@ -310,7 +320,7 @@ fn direct_ties(tree: &Tree, sites: &FileSites, arrays: &[Vec<DimensionEvidence>]
 fn unit_evidence(tree: &Tree, sites: &FileSites, arrays: &[Vec<DimensionEvidence>]) -> Vec<UnitEvidence> {
     let mut units: Vec<UnitEvidence> =
         tree.units.indices().map(|unit| UnitEvidence { key: tree.unit_path(unit), dummies: Vec::new() }).collect();
-    let bounds = |dimension: &DimensionEvidence| match &dimension.declared[..] {
+    let bounds = |dimension: &DimensionEvidence| match &dimension.bounds[..] {
         [declaration] => declaration.variables.clone(),
         _ => Vec::new(),
     };

@@ -9,7 +9,7 @@ use rustc_hash::FxHashMap;
 
 use super::dimension::{DimensionAxis, dimension_axes};
 use super::evidence::dimension_evidence;
-use super::model::{ProgramAxes, written};
+use super::model::{ProgramAxes, display_name};
 use super::read::read_sites;
 use super::reasons::AxisReason;
 use super::sites::{FileSites, IndexSite, TupleRole, TupleSite};
@@ -29,7 +29,7 @@ pub(super) struct AxisFile<'a> {
     declarations: FxHashMap<usize, usize>,
     /// For each unit and axis, the other axes whose sizes the unit compares with the size of that axis, as in
     /// `nx == ny`.
-    compared: FxHashMap<(UnitId, usize), Vec<usize>>,
+    compared_axes: FxHashMap<(UnitId, usize), Vec<usize>>,
 }
 
 impl<'a> AxisFile<'a> {
@@ -61,7 +61,7 @@ impl<'a> AxisFile<'a> {
             compared.entry((unit, left)).or_default().push(right);
             compared.entry((unit, right)).or_default().push(left);
         }
-        AxisFile { view, model, sites, variables, sets, dimensions, declarations, compared }
+        AxisFile { view, model, sites, variables, sets, dimensions, declarations, compared_axes: compared }
     }
 
     /// Returns the syntax tree. Only a finding needs it, so a cached file without findings is not parsed.
@@ -82,12 +82,12 @@ impl<'a> AxisFile<'a> {
     /// Returns the axes whose sizes a unit compares with the size of `axis`. Such a unit probably requires equal sizes
     /// on purpose.
     pub(super) fn compared_with(&self, unit: UnitId, axis: usize) -> &[usize] {
-        self.compared.get(&(unit, axis)).map_or(&[], Vec::as_slice)
+        self.compared_axes.get(&(unit, axis)).map_or(&[], Vec::as_slice)
     }
 
     /// Tests whether a variable set contains a variable whose declaration was not found.
-    pub(super) fn has_missing(&self, set: usize) -> bool {
-        self.sites.sets[set].iter().any(|&variable| self.sites.variables[variable].is_missing)
+    pub(super) fn has_undeclared_variable(&self, set: usize) -> bool {
+        self.sites.sets[set].iter().any(|&variable| self.sites.variables[variable].is_undeclared)
     }
 
     /// Returns the axis of a dimension of an array.
@@ -102,7 +102,7 @@ impl<'a> AxisFile<'a> {
 
     /// Returns the name of the array in a reference or declaration.
     pub(super) fn array_name(&self, tuple: &TupleSite) -> String {
-        written(&self.sites.arrays[tuple.array].key)
+        display_name(&self.sites.arrays[tuple.array].key)
     }
 
     /// Returns a phrase such as `the axis of 'nx'`. The phrase names one of `variables` unless the configuration gives
@@ -113,7 +113,7 @@ impl<'a> AxisFile<'a> {
             Some((_, member)) if self.model.axes[member.axis].is_stated => {
                 format!("axis '{}'", self.model.axes[member.axis].name)
             }
-            Some((variable, _)) => format!("the axis of '{}'", written(&self.model.variables[variable].key)),
+            Some((variable, _)) => format!("the axis of '{}'", display_name(&self.model.variables[variable].key)),
             None => "an unknown axis".to_owned(),
         }
     }
@@ -138,7 +138,7 @@ impl<'a> AxisFile<'a> {
     ) -> Finding {
         let mut finding = Finding::new(rule, self.location(self.tree().statements[id].span), message);
         if let Some(reason) = reason {
-            finding.lower(reason);
+            finding.lower_severity(reason);
         }
         finding
     }
@@ -147,17 +147,24 @@ impl<'a> AxisFile<'a> {
     pub(super) fn explain_contrast(&self, finding: &mut Finding, left: &[usize], right: &[usize]) {
         let Some((left_axis, right_axis)) = self.model.axis_of(left).zip(self.model.axis_of(right)) else { return };
         if self.model.axes[left_axis].is_stated && self.model.axes[right_axis].is_stated {
-            return finding.remark("The configuration states that these are different axes");
+            return finding.add_remark("The configuration states that these are different axes");
         }
         let pair = self.model.pair(left_axis, right_axis);
-        let mixing = if pair.mixing > 1 { format!(", and mixed in {}", pair.mixing) } else { String::new() };
-        finding.remark(format!("The two axes are kept apart in {}{mixing}", counted(pair.separating, "procedure")));
+        let mixing = if pair.mixing_procedures > 1 {
+            format!(", and mixed in {}", pair.mixing_procedures)
+        } else {
+            String::new()
+        };
+        finding.add_remark(format!(
+            "The two axes are kept apart in {}{mixing}",
+            counted(pair.separating_procedures, "procedure")
+        ));
     }
 
     /// Suggests the only plausible replacement for a part of a statement, unless that part comes from a macro.
     pub(super) fn suggest(&self, finding: &mut Finding, id: StatementId, span: Span, replacement: String) {
         if !self.tree().is_from_macro(id) {
-            finding.replace(self.location(span), replacement);
+            finding.propose_replacement(self.location(span), replacement);
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Keys for the variables, arrays and procedures of a file that are the same in every file of the project.
 
-use camfort_semantics::flow::canonical;
+use camfort_semantics::flow::canonical_symbol;
 use camfort_semantics::names::{Resolved, ScopeKind, SymbolId, SymbolKind, SymbolType, TypeId};
 use camfort_syntax::{ExpressionKind, Name, Part, StatementId, Tree, UnitId, UnitKind};
 use rustc_hash::FxHashMap;
@@ -37,29 +37,29 @@ impl DataIdentity {
 pub(super) struct Identities<'t> {
     tree: &'t Tree,
     resolved: &'t Resolved,
-    pub all: Vec<DataIdentity>,
-    of_symbols: FxHashMap<SymbolId, usize>,
-    of_components: FxHashMap<(Option<TypeId>, Name), usize>,
+    pub entities: Vec<DataIdentity>,
+    by_symbol: FxHashMap<SymbolId, usize>,
+    by_component: FxHashMap<(Option<TypeId>, Name), usize>,
 }
 
 impl<'t> Identities<'t> {
     /// Creates an empty table.
     pub(super) fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
         let (by_symbol, by_component) = Default::default();
-        Identities { tree, resolved, all: Vec::new(), of_symbols: by_symbol, of_components: by_component }
+        Identities { tree, resolved, entities: Vec::new(), by_symbol, by_component }
     }
 
     /// Returns the entity index of each part of a designator, such as `a` and `b` in `a%b`. The list is empty if the
     /// first name has no symbol.
-    pub(super) fn of_parts(&mut self, statement: StatementId, parts: &[Part]) -> SmallVec<[usize; 4]> {
+    pub(super) fn entities_of_parts(&mut self, statement: StatementId, parts: &[Part]) -> SmallVec<[usize; 4]> {
         let mut entities = SmallVec::new();
         let symbol = parts.first().and_then(|first| self.resolved.symbol_at(statement, first.name.name));
         let Some(symbol) = symbol else { return entities };
-        entities.push(self.of_symbol(symbol));
+        entities.push(self.entity_of_symbol(symbol));
         let mut type_ = self.resolved.symbol(symbol).type_;
         for part in &parts[1..] {
-            let entity = self.of_component(type_.and_then(|type_| type_.derived()), part.name.name);
-            type_ = self.all[entity].type_;
+            let entity = self.entity_of_component(type_.and_then(|type_| type_.derived()), part.name.name);
+            type_ = self.entities[entity].type_;
             entities.push(entity);
         }
         entities
@@ -67,42 +67,42 @@ impl<'t> Identities<'t> {
 
     /// Returns the entity index of a symbol. An associate name for a whole variable or component gets the index of that
     /// variable or component.
-    pub(super) fn of_symbol(&mut self, symbol: SymbolId) -> usize {
-        let symbol = canonical(self.resolved, symbol);
-        if let Some(&entity) = self.of_symbols.get(&symbol) {
+    pub(super) fn entity_of_symbol(&mut self, symbol: SymbolId) -> usize {
+        let symbol = canonical_symbol(self.resolved, symbol);
+        if let Some(&entity) = self.by_symbol.get(&symbol) {
             return entity;
         }
-        let entity = self.of_selector(symbol).unwrap_or_else(|| {
-            self.all.push(self.identify(symbol));
-            self.all.len() - 1
+        let entity = self.entity_of_selector(symbol).unwrap_or_else(|| {
+            self.entities.push(self.identify(symbol));
+            self.entities.len() - 1
         });
-        self.of_symbols.insert(symbol, entity);
+        self.by_symbol.insert(symbol, entity);
         entity
     }
 
-    fn of_selector(&mut self, symbol: SymbolId) -> Option<usize> {
+    fn entity_of_selector(&mut self, symbol: SymbolId) -> Option<usize> {
         let SymbolKind::AssociateName { statement, index, .. } = self.resolved.symbol(symbol).kind else { return None };
         let selector = self.tree.statements[statement].kind.selectors().nth(index as usize)?;
         let ExpressionKind::Reference(reference) = &selector.kind else { return None };
         reference.parts.last().filter(|last| last.lists.is_empty())?;
-        self.of_parts(statement, &reference.parts).last().copied()
+        self.entities_of_parts(statement, &reference.parts).last().copied()
     }
 
     /// Returns the entity index of the component `name` of a derived type. `type_` is `None` if the type is unknown.
-    pub(super) fn of_component(&mut self, type_: Option<TypeId>, name: Name) -> usize {
-        *self.of_components.entry((type_, name)).or_insert_with(|| {
+    pub(super) fn entity_of_component(&mut self, type_: Option<TypeId>, name: Name) -> usize {
+        *self.by_component.entry((type_, name)).or_insert_with(|| {
             let name = self.tree.names.text(name);
             let table = type_.and_then(|type_| self.resolved.derived_type(type_));
             let component = type_.and_then(|type_| self.resolved.component(type_, name));
-            self.all.push(DataIdentity {
+            self.entities.push(DataIdentity {
                 owner: format!("{}%", table.map_or("", |table| &table.name)),
                 name: name.to_owned(),
                 type_: component.and_then(|component| component.type_),
                 constant: None,
                 is_local: false,
-                is_allocatable: component.is_some_and(|component| component.properties.allocatable),
+                is_allocatable: component.is_some_and(|component| component.attributes.allocatable),
             });
-            self.all.len() - 1
+            self.entities.len() - 1
         })
     }
 
@@ -117,12 +117,12 @@ impl<'t> Identities<'t> {
             is_local: false,
             is_allocatable: symbol.is_allocatable,
         };
-        if let Some(origin) = self.imported(id) {
+        if let Some(origin) = self.import_origin(id) {
             (identity.owner, identity.name) = origin;
         } else if let Some(unit) = self.unit_of(id).filter(|_| !is_missing) {
             let texts = &tree.source.texts;
             let unit_text = texts.index_at(tree.statements[tree.units[unit].first].span.start);
-            let is_included = symbol.declared.is_some_and(|span| texts.index_at(span.start) != unit_text);
+            let is_included = symbol.declaration_span.is_some_and(|span| texts.index_at(span.start) != unit_text);
             let is_in_module = matches!(tree.units[unit].kind, UnitKind::Module | UnitKind::Submodule);
             if is_in_module || symbol.is_dummy || !(is_included || symbol.in_common) {
                 (identity.owner, identity.is_local) = (tree.unit_path(unit), !is_in_module);
@@ -146,13 +146,13 @@ impl<'t> Identities<'t> {
             return Some(name.to_owned());
         }
         let local_definition = || Some((self.tree.unit_path(self.unit_of(id)?), name.to_owned()));
-        self.imported(id).or_else(local_definition).map(|(owner, name)| format!("{owner}::{name}"))
+        self.import_origin(id).or_else(local_definition).map(|(owner, name)| format!("{owner}::{name}"))
     }
 
     /// Returns the module and the original name of a symbol that comes through USE.
-    fn imported(&self, id: SymbolId) -> Option<(String, String)> {
+    fn import_origin(&self, id: SymbolId) -> Option<(String, String)> {
         let symbol = self.resolved.symbol(id);
-        let is_imported = symbol.use_associated && symbol.declared.is_none();
+        let is_imported = symbol.use_associated && symbol.declaration_span.is_none();
         let origin = is_imported.then(|| self.resolved.origin(self.tree, id))??;
         Some((origin.module.to_owned(), origin.name.to_owned()))
     }

@@ -6,7 +6,7 @@
 use camfort_semantics::names::{PartClass, Resolved};
 use camfort_semantics::sums::{integer_literal, summands};
 use camfort_source::{Span, limits};
-use camfort_syntax::forms::{Shifted, as_reference};
+use camfort_syntax::forms::{ShiftedExpression, as_reference};
 use camfort_syntax::{
     Argument, Expression, ExpressionKind, Identifier, Name, Part, Reference, StatementId, Tree, UnitId,
 };
@@ -35,7 +35,7 @@ struct IndexTerms {
     counters: SmallVec<[(usize, Span); 2]>,
     offset: i64,
     /// The number of variables and loop variables that are subtracted.
-    subtracted: usize,
+    subtracted_count: usize,
     has_min: bool,
     has_max: bool,
 }
@@ -78,9 +78,9 @@ impl<'t> IndexReader<'t> {
     }
 
     /// Returns the index of an entity in the file's table of arrays, adding it if necessary.
-    pub(super) fn array(&mut self, entity: usize, rank: usize) -> usize {
+    pub(super) fn intern_array(&mut self, entity: usize, rank: usize) -> usize {
         *self.arrays.entry(entity).or_insert_with(|| {
-            let identity = &self.identities.all[entity];
+            let identity = &self.identities.entities[entity];
             let array = ArraySite { key: identity.key(), rank, is_shared: !identity.is_local, is_storage: false };
             self.sites.arrays.push(array);
             self.sites.arrays.len() - 1
@@ -91,20 +91,20 @@ impl<'t> IndexReader<'t> {
     pub(super) fn last_array(&mut self, reference: &Reference) -> Option<usize> {
         let classes = self.resolved.classify(self.tree, self.statement, reference);
         let PartClass::Array { rank: rank @ 1.. } = *classes.last()? else { return None };
-        let entity = *self.identities.of_parts(self.statement, &reference.parts).last()?;
-        Some(self.array(entity, rank as usize)).filter(|&array| self.sites.arrays[array].rank == rank as usize)
+        let entity = *self.identities.entities_of_parts(self.statement, &reference.parts).last()?;
+        Some(self.intern_array(entity, rank as usize)).filter(|&array| self.sites.arrays[array].rank == rank as usize)
     }
 
     /// Returns the index of an integer entity in the file's table of variables, adding it if necessary. `suffix`
     /// distinguishes an array's elements, such as `(1)`, and inquiries about the array.
-    pub(super) fn variable(&mut self, entity: usize, suffix: String) -> usize {
+    pub(super) fn intern_variable(&mut self, entity: usize, suffix: String) -> usize {
         *self.variables.entry((entity, suffix)).or_insert_with_key(|(_, suffix)| {
-            let identity = &self.identities.all[entity];
+            let identity = &self.identities.entities[entity];
             self.sites.variables.push(AxisVariable {
                 key: identity.key() + suffix,
                 constant: identity.constant,
                 is_local: identity.is_local,
-                is_missing: identity.type_.is_none(),
+                is_undeclared: identity.type_.is_none(),
                 ..AxisVariable::default()
             });
             self.sites.variables.len() - 1
@@ -112,8 +112,8 @@ impl<'t> IndexReader<'t> {
     }
 
     /// Returns the variable that stands for the size of an array in one dimension, counted from 0.
-    pub(super) fn extent(&mut self, entity: usize, dimension: usize) -> usize {
-        self.variable(entity, format!("[{}]", dimension + 1))
+    pub(super) fn extent_variable(&mut self, entity: usize, dimension: usize) -> usize {
+        self.intern_variable(entity, format!("[{}]", dimension + 1))
     }
 
     /// Returns the tables, after adding the sizes and the prefixes of the arrays that may be operands.
@@ -129,10 +129,10 @@ impl<'t> IndexReader<'t> {
                 let length =
                     if let IndexOrigin::Range(range) = index.origin { self.sites.ranges[range].length } else { None };
                 if tuple.role == TupleRole::Declaration {
-                    let extent = self.extent(entity, dimension);
-                    self.sites.resized.push((extent, length));
+                    let extent = self.extent_variable(entity, dimension);
+                    self.sites.resized_extents.push((extent, length));
                 } else if let Some(count) = length {
-                    let (unit, extent) = (tuple.unit.index(), self.extent(entity, dimension));
+                    let (unit, extent) = (tuple.unit.index(), self.extent_variable(entity, dimension));
                     self.sites.prefixes.push((LengthUse::Prefix, unit, [count, extent]));
                 }
             }
@@ -141,9 +141,9 @@ impl<'t> IndexReader<'t> {
     }
 
     /// Returns the variable that a designator denotes, unless its type is not integer.
-    pub(super) fn designated(&mut self, reference: &Reference) -> Option<usize> {
-        let entity = *self.identities.of_parts(self.statement, &reference.parts).last()?;
-        if !self.identities.all[entity].may_be_integer() {
+    pub(super) fn designated_variable(&mut self, reference: &Reference) -> Option<usize> {
+        let entity = *self.identities.entities_of_parts(self.statement, &reference.parts).last()?;
+        if !self.identities.entities[entity].may_be_integer() {
             return None;
         }
         let class = *self.resolved.classify(self.tree, self.statement, reference).last()?;
@@ -160,15 +160,15 @@ impl<'t> IndexReader<'t> {
             }
             _ => return None,
         };
-        Some(self.variable(entity, suffix))
+        Some(self.intern_variable(entity, suffix))
     }
 
     pub(super) fn constant(&self, argument: &Argument) -> Option<i64> {
-        self.resolved.constant(self.tree, self.statement, argument.expression()?)
+        self.resolved.integer_constant(self.tree, self.statement, argument.expression()?)
     }
 
     /// Returns the index of a set of variables.
-    pub(super) fn set(&mut self, mut variables: SmallVec<[usize; 8]>) -> usize {
+    pub(super) fn intern_set(&mut self, mut variables: SmallVec<[usize; 8]>) -> usize {
         if variables.is_empty() {
             return NO_VARIABLES;
         }
@@ -185,7 +185,7 @@ impl<'t> IndexReader<'t> {
         self.sites.sets.len() - 1
     }
 
-    fn set_of(&mut self, bounds: &[IndexTerms]) -> usize {
+    fn set_of_terms(&mut self, bounds: &[IndexTerms]) -> usize {
         let mut variables = SmallVec::new();
         for terms in bounds {
             variables.extend(terms.variables.iter().map(|term| term.variable));
@@ -193,11 +193,11 @@ impl<'t> IndexReader<'t> {
                 variables.extend_from_slice(&self.sites.sets[self.sites.ranges[range].set]);
             }
         }
-        self.set(variables)
+        self.intern_set(variables)
     }
 
     /// Returns the range of the innermost enclosing loop.
-    pub(super) fn outer(&self) -> Option<usize> {
+    pub(super) fn innermost_loop(&self) -> Option<usize> {
         self.loops.last().map(|&(range, _)| range)
     }
 
@@ -208,36 +208,36 @@ impl<'t> IndexReader<'t> {
     }
 
     /// Reads a subscript or another integer value.
-    pub(super) fn index(&mut self, expression: &Expression) -> IndexSite {
+    pub(super) fn read_index(&mut self, expression: &Expression) -> IndexSite {
         let span = expression.span;
         let Some(terms) = self.terms(expression).filter(|terms| terms.offset.unsigned_abs() <= MAX_OFFSET) else {
-            return opaque(span);
+            return opaque_index(span);
         };
-        let origin = match (&terms.counters[..], terms.variables.len(), terms.subtracted) {
+        let origin = match (&terms.counters[..], terms.variables.len(), terms.subtracted_count) {
             (&[(range, name)], 0, 0) => IndexOrigin::Counter(range, name),
-            ([_], 0, _) => return IndexSite { origin: IndexOrigin::Reflected, ..opaque(span) },
+            ([_], 0, _) => return IndexSite { origin: IndexOrigin::Reflected, ..opaque_index(span) },
             ([], 1, 0) => IndexOrigin::Variable,
-            ([], 0 | 1, _) => return opaque(span),
+            ([], 0 | 1, _) => return opaque_index(span),
             _ => IndexOrigin::Sum,
         };
-        IndexSite { span, set: self.set_of(&[terms]), origin }
+        IndexSite { span, set: self.set_of_terms(&[terms]), origin }
     }
 
     /// Reads and records the bounds of a section, a dimension or a loop.
-    pub(super) fn range(&mut self, bounds: [Option<&Expression>; 2], counter: Option<Identifier>) -> IndexSite {
+    pub(super) fn read_range(&mut self, bounds: [Option<&Expression>; 2], counter: Option<Identifier>) -> IndexSite {
         let start = bounds[0].or(bounds[1]).map_or(0, |first| first.span.start);
         let span = Span::new(start, bounds[1].or(bounds[0]).map_or(0, |last| last.span.end).max(start));
         let ends = match bounds.map(|bound| bound.map_or(Some(IndexTerms::default()), |bound| self.terms(bound))) {
             [Some(lower), Some(upper)] => [lower, upper],
             _ => Default::default(),
         };
-        let set = self.set_of(&ends);
+        let set = self.set_of_terms(&ends);
         if set == NO_VARIABLES && counter.is_none() {
-            return opaque(span);
+            return opaque_index(span);
         }
         // `do j = i, n` covers a triangle of a matrix, so it relates the axes of `i` and `n`.
         if counter.is_some() && ends[0].variables.is_empty() && !ends[0].counters.is_empty() {
-            let (rows, columns) = (self.set_of(&ends[..1]), self.set_of(&ends[1..]));
+            let (rows, columns) = (self.set_of_terms(&ends[..1]), self.set_of_terms(&ends[1..]));
             self.sites.comparisons.push((self.unit, rows, columns));
         }
         let is_base = |term: &BoundTerm| {
@@ -250,7 +250,7 @@ impl<'t> IndexReader<'t> {
             || ends[1].has_max
             || ends[0].variables.iter().any(is_base)
             || ends.iter().any(|end| !end.counters.is_empty());
-        let is_prefix = bounds[0].is_none_or(|lower| Shifted::new(lower) == Shifted::literal(1));
+        let is_prefix = bounds[0].is_none_or(|lower| ShiftedExpression::new(lower) == ShiftedExpression::literal(1));
         let length =
             ends[1].variables.first().filter(|term| is_prefix && bounds[1].is_some_and(|end| end.span == term.span));
         let length = length.filter(|_| ends[1].offset == 0 && ends[1].variables.len() == 1).map(|term| term.variable);
@@ -263,7 +263,7 @@ impl<'t> IndexReader<'t> {
             ends: ends.map(|end| end.variables),
             set,
             counter: counter.map(|counter| (counter.name, counter.span)),
-            outer: self.outer(),
+            enclosing_loop: self.innermost_loop(),
         });
         IndexSite { span, set, origin: IndexOrigin::Range(self.sites.ranges.len() - 1) }
     }
@@ -274,8 +274,8 @@ impl<'t> IndexReader<'t> {
             self.sites.sets[index.set].iter().for_each(|&variable| self.sites.variables[variable].is_extent = true);
         }
         if indices.len() == self.sites.arrays[array].rank {
-            let (statement, unit, outer) = (self.statement, self.unit, self.outer());
-            self.sites.tuples.push(TupleSite { statement, unit, span, array, role, indices, outer });
+            let (statement, unit, outer) = (self.statement, self.unit, self.innermost_loop());
+            self.sites.tuples.push(TupleSite { statement, unit, span, array, role, indices, enclosing_loop: outer });
         }
     }
 
@@ -285,7 +285,7 @@ impl<'t> IndexReader<'t> {
         if limits::exceeds!(terms.variables.len(), MAX_VARIABLES) {
             return None;
         }
-        if terms.subtracted > 0 || terms.variables.len() + terms.counters.len() > 1 {
+        if terms.subtracted_count > 0 || terms.variables.len() + terms.counters.len() > 1 {
             terms.variables.iter().for_each(|term| self.sites.variables[term.variable].is_summand = true);
         }
         Some(terms)
@@ -313,7 +313,7 @@ impl<'t> IndexReader<'t> {
     ) -> Option<()> {
         if let Some(range) = reference.as_name().and_then(|name| self.loop_over(name.name)) {
             terms.counters.push((range, span));
-            terms.subtracted += usize::from(negated);
+            terms.subtracted_count += usize::from(negated);
             return Some(());
         }
         let variable = match self.intrinsic_name(reference) {
@@ -322,16 +322,16 @@ impl<'t> IndexReader<'t> {
                 terms.has_max |= name.starts_with("max");
                 return reference.arguments().try_for_each(|item| self.add_terms(item.expression()?, negated, terms));
             }
-            Some("size" | "lbound" | "ubound") => self.inquiry(reference, span)?,
+            Some("size" | "lbound" | "ubound") => self.inquiry_variable(reference, span)?,
             Some(_) => return None,
             None => {
-                let variable = self.designated(reference)?;
+                let variable = self.designated_variable(reference)?;
                 self.add_lookup(variable, reference);
                 variable
             }
         };
         terms.variables.push(BoundTerm { variable, span, is_negated: negated });
-        terms.subtracted += usize::from(negated);
+        terms.subtracted_count += usize::from(negated);
         Some(())
     }
 
@@ -339,12 +339,13 @@ impl<'t> IndexReader<'t> {
     pub(super) fn intrinsic_name(&self, reference: &Reference) -> Option<&'t str> {
         let [part @ Part { name, .. }] = &reference.parts[..] else { return None };
         let symbol = self.resolved.symbol_at(self.statement, name.name)?;
-        (self.resolved.class_of(symbol, part) == PartClass::Intrinsic).then(|| self.tree.names.text(name.name))
+        (self.resolved.classify_first_part(symbol, part) == PartClass::Intrinsic)
+            .then(|| self.tree.names.text(name.name))
     }
 
     /// Returns the variable that stands for the result of SIZE, LBOUND or UBOUND of one dimension, and records that
     /// variable as an index of the dimension.
-    fn inquiry(&mut self, call: &Reference, span: Span) -> Option<usize> {
+    fn inquiry_variable(&mut self, call: &Reference, span: Span) -> Option<usize> {
         let mut arguments = call.arguments();
         let operand = arguments.next()?.reference()?;
         operand.parts.last().filter(|last| last.lists.is_empty())?;
@@ -352,10 +353,10 @@ impl<'t> IndexReader<'t> {
         let rank = self.sites.arrays[array].rank;
         let dimension = arguments.next().map_or((rank == 1).then_some(1), |argument| self.constant(argument))?;
         let dimension = usize::try_from(dimension).ok().filter(|dimension| (1..=rank).contains(dimension))?;
-        let entity = *self.identities.of_parts(self.statement, &operand.parts).last()?;
-        let variable = self.extent(entity, dimension - 1);
-        let mut indices: SmallVec<[IndexSite; 3]> = smallvec![opaque(span); rank];
-        indices[dimension - 1].set = self.set(smallvec![variable]);
+        let entity = *self.identities.entities_of_parts(self.statement, &operand.parts).last()?;
+        let variable = self.extent_variable(entity, dimension - 1);
+        let mut indices: SmallVec<[IndexSite; 3]> = smallvec![opaque_index(span); rank];
+        indices[dimension - 1].set = self.intern_set(smallvec![variable]);
         self.add_tuple(array, TupleRole::Inquiry, span, indices);
         Some(variable)
     }
@@ -368,14 +369,16 @@ impl<'t> IndexReader<'t> {
         let Some(name) = subscript.as_name() else { return };
         let from = match self.loop_over(name.name) {
             Some(range) => self.sites.ranges[range].set,
-            None => self.designated(subscript).map_or(NO_VARIABLES, |variable| self.set(smallvec![variable])),
+            None => self
+                .designated_variable(subscript)
+                .map_or(NO_VARIABLES, |variable| self.intern_set(smallvec![variable])),
         };
-        let to = self.set(smallvec![variable]);
+        let to = self.intern_set(smallvec![variable]);
         self.sites.lookups.push((self.unit, to, from));
     }
 }
 
 /// Returns an index without variables, for an expression that is too complex to analyse.
-pub(super) fn opaque(span: Span) -> IndexSite {
+pub(super) fn opaque_index(span: Span) -> IndexSite {
     IndexSite { span, set: NO_VARIABLES, origin: IndexOrigin::Other }
 }

@@ -7,7 +7,7 @@
 use camfort_source::is_name_byte;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::cluster::{Balance, BalancedEdge, NodeGroups};
+use super::cluster::{BalancedEdge, EvidenceBalance, NodeGroups};
 use super::evidence::{Tie, TieKind};
 use super::merge::ProgramEvidence;
 use super::sites::spelling;
@@ -37,14 +37,14 @@ pub(super) struct AxisPartition {
     /// For each variable, its node in the clustering graph. Variables with the same name may share a node.
     pub nodes: Vec<usize>,
     /// For each node, the axis that the configuration states for it.
-    pub stated: Vec<Option<usize>>,
+    pub stated_axes: Vec<Option<usize>>,
     pub groups: NodeGroups,
     /// The relations between variables that this round used, each with its evidence for and against a shared axis.
-    pub ties: Vec<(Tie, Balance)>,
+    pub ties: Vec<(Tie, EvidenceBalance)>,
     /// For each node, the weight of the evidence that it shares an axis with the nodes of its group.
     pub weights: Vec<u32>,
     /// For each node, the percentage of its evidence that contradicts its group.
-    dissent: Vec<u64>,
+    dissent_percent: Vec<u64>,
 }
 
 /// Returns the partition of the variables, and the group of each variable that has an axis.
@@ -59,16 +59,18 @@ pub(super) fn infer_axes(program: &ProgramEvidence, stated_axes: &StatedAxes) ->
         name.len() == 1 || name.ends_with(']')
     };
     let first = AxisPartition::new(program, &stated_spellings, &is_meaningless, &FxHashSet::default());
-    let is_split =
-        |variable: usize| is_meaningless(variable) || first.dissent[first.nodes[variable]] > MAX_DISSENT_OF_SPELLING;
-    let second = AxisPartition::new(program, &stated_spellings, &is_split, &first.with_several_axes(TieKind::Passed));
-    let reused = second.with_several_axes(TieKind::Assigned);
+    let is_split = |variable: usize| {
+        is_meaningless(variable) || first.dissent_percent[first.nodes[variable]] > MAX_DISSENT_OF_SPELLING
+    };
+    let second =
+        AxisPartition::new(program, &stated_spellings, &is_split, &first.multi_axis_variables(TieKind::Passed));
+    let reused = second.multi_axis_variables(TieKind::Assigned);
     let axis = |(variable, &node): (usize, &usize)| {
-        let is_inferred = second.dissent[node] <= MAX_DISSENT
+        let is_inferred = second.dissent_percent[node] <= MAX_DISSENT
             && second.groups.mass(second.groups.group(node)) > 0
-            && !program.variables[variable].is_running
+            && !program.variables[variable].is_incremented
             && !reused.contains(&variable);
-        (is_inferred || second.stated[node].is_some()).then(|| second.groups.group(node))
+        (is_inferred || second.stated_axes[node].is_some()).then(|| second.groups.group(node))
     };
     let axes = second.nodes.iter().enumerate().map(axis).collect();
     (second, axes)
@@ -92,18 +94,18 @@ impl AxisPartition {
             nodes.push(node);
         }
         let is_used = |tie: &Tie| {
-            !(program.variables[tie.left].is_running
-                || program.variables[tie.right].is_running
+            !(program.variables[tie.left].is_incremented
+                || program.variables[tie.right].is_incremented
                 || tie.kind == TieKind::Passed && polymorphic.contains(&tie.left))
         };
         let ties = program.ties.iter().filter(|(tie, _)| is_used(tie));
-        let ties: Vec<_> = ties.map(|&(tie, weight)| (tie, evidence_of(program, tie, weight))).collect();
+        let ties: Vec<_> = ties.map(|&(tie, weight)| (tie, tie_balance(program, tie, weight))).collect();
         let mut edges = edges_between(&nodes, &ties);
         let is_width = shared_widths(&edges, stated_axes.len());
         edges.retain(|&(left, right, _)| !is_width[left] && !is_width[right]);
         let groups = NodeGroups::new(&edges, stated_axes.clone());
         let mut partition =
-            AxisPartition { nodes, stated: stated_axes, groups, ties, weights: Vec::new(), dissent: Vec::new() };
+            AxisPartition { nodes, stated_axes, groups, ties, weights: Vec::new(), dissent_percent: Vec::new() };
         partition.weigh(&edges, &is_width);
         partition
     }
@@ -111,7 +113,7 @@ impl AxisPartition {
     /// Computes, for each node, the weight of the evidence for its group and the percentage of evidence against that
     /// group.
     fn weigh(&mut self, edges: &[BalancedEdge], is_width: &[bool]) {
-        let mut group_balances: FxHashMap<(usize, usize), Balance> = FxHashMap::default();
+        let mut group_balances: FxHashMap<(usize, usize), EvidenceBalance> = FxHashMap::default();
         for &(left, right, balance) in edges {
             group_balances.entry((left, self.groups.group(right))).or_default().add(balance);
             if left != right {
@@ -120,7 +122,7 @@ impl AxisPartition {
         }
         self.weights = vec![0; is_width.len()];
         let mut votes = vec![(0_u64, 0_u64); is_width.len()];
-        for ((node, group), Balance { links, opposition }) in group_balances {
+        for ((node, group), EvidenceBalance { links, opposition }) in group_balances {
             let (own_group, (assent, dissent)) = (self.groups.group(node), &mut votes[node]);
             if group == own_group {
                 self.weights[node] = links;
@@ -134,17 +136,20 @@ impl AxisPartition {
         let share = |((assent, dissent), &is_width): ((u64, u64), &bool)| {
             if is_width { 100 } else { 100 * dissent / (assent + dissent).max(1) }
         };
-        self.dissent = votes.into_iter().zip(is_width).map(share).collect();
+        self.dissent_percent = votes.into_iter().zip(is_width).map(share).collect();
     }
 
     /// Returns the variables that receive values of several different axes through relations of the given kind, such as
     /// argument passing.
-    fn with_several_axes(&self, kind: TieKind) -> FxHashSet<usize> {
+    fn multi_axis_variables(&self, kind: TieKind) -> FxHashSet<usize> {
         let (mut sources, mut polymorphic) = (FxHashMap::<usize, Vec<usize>>::default(), FxHashSet::default());
         for (tie, _) in self.ties.iter().filter(|(tie, _)| tie.kind == kind) {
             let (node, source_groups) = (self.nodes[tie.right], sources.entry(tie.left).or_default());
             let group = self.groups.group(node);
-            if self.dissent[node] > MAX_DISSENT || polymorphic.contains(&tie.left) || source_groups.contains(&group) {
+            if self.dissent_percent[node] > MAX_DISSENT
+                || polymorphic.contains(&tie.left)
+                || source_groups.contains(&group)
+            {
                 continue;
             }
             if source_groups.iter().any(|&other_group| self.groups.are_opposed(group, other_group)) {
@@ -158,23 +163,23 @@ impl AxisPartition {
 
 /// Returns the weight that a relation between two variables adds for or against a shared axis. Sizes that are equal by
 /// definition share an axis, even if they occur in different dimensions.
-fn evidence_of(program: &ProgramEvidence, tie: Tie, weight: u32) -> Balance {
+fn tie_balance(program: &ProgramEvidence, tie: Tie, weight: u32) -> EvidenceBalance {
     let is_equal = tie.left != tie.right && program.origins[tie.left] == program.origins[tie.right];
     if tie.kind.is_opposition() && !is_equal {
-        Balance { links: 0, opposition: weight }
+        EvidenceBalance { links: 0, opposition: weight }
     } else {
-        Balance { links: weight, opposition: 0 }
+        EvidenceBalance { links: weight, opposition: 0 }
     }
 }
 
 /// Builds the edges of the graph by summing the evidence for each pair of nodes. The edges are in order of first
 /// occurrence.
-fn edges_between(nodes: &[usize], ties: &[(Tie, Balance)]) -> Vec<BalancedEdge> {
+fn edges_between(nodes: &[usize], ties: &[(Tie, EvidenceBalance)]) -> Vec<BalancedEdge> {
     let (mut edges, mut positions) = (Vec::new(), FxHashMap::default());
     for &(tie, balance) in ties {
         let (left, right) = (nodes[tie.left].min(nodes[tie.right]), nodes[tie.left].max(nodes[tie.right]));
         let position = *positions.entry((left, right)).or_insert_with(|| {
-            edges.push((left, right, Balance::default()));
+            edges.push((left, right, EvidenceBalance::default()));
             edges.len() - 1
         });
         edges[position].2.add(balance);
@@ -185,7 +190,7 @@ fn edges_between(nodes: &[usize], ties: &[(Tie, Balance)]) -> Vec<BalancedEdge> 
 /// Finds the nodes that often occur in two dimensions at once, as the width of a halo does.
 fn shared_widths(edges: &[BalancedEdge], count: usize) -> Vec<bool> {
     let (mut to_itself, mut to_others) = (vec![0; count], vec![0; count]);
-    for &(left, right, Balance { opposition, .. }) in edges {
+    for &(left, right, EvidenceBalance { opposition, .. }) in edges {
         if left == right {
             to_itself[left] = opposition;
         } else {

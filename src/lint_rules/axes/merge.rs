@@ -10,7 +10,7 @@ use super::lengths::pairs::{LengthFact, ProgramLengths};
 use super::sites::AxisVariable;
 
 /// The maximum length of a chain of definitions, such as `n2 = n1 + 1`, that is traced back to its first variable.
-const MAX_COPIES: usize = 8;
+const MAX_COPY_CHAIN: usize = 8;
 
 /// The evidence of the whole program.
 #[derive(Debug, Default)]
@@ -27,7 +27,7 @@ pub(super) struct ProgramEvidence {
     pub origins: Vec<usize>,
     /// Each pair holds a procedure and a variable that the procedure uses as a bound or subscript in two dimensions of
     /// one array, as in `a(n,n)`.
-    pub squares: Vec<(usize, usize)>,
+    pub square_uses: Vec<(usize, usize)>,
     pub lengths: ProgramLengths,
 }
 
@@ -38,7 +38,7 @@ struct FileNumbering {
 }
 
 impl FileNumbering {
-    fn all(&self, variables: &[usize]) -> Vec<usize> {
+    fn program_variables(&self, variables: &[usize]) -> Vec<usize> {
         variables.iter().map(|&variable| self.variables[variable]).collect()
     }
 
@@ -46,7 +46,7 @@ impl FileNumbering {
     /// preprocessor configuration of the file has already added it.
     fn add_uses(&self, merged_uses: &mut Vec<DimensionUse>, uses: &[DimensionUse], is_repeated: bool) {
         for usage in uses {
-            let (procedure, variables) = (self.procedures[usage.procedure], self.all(&usage.variables));
+            let (procedure, variables) = (self.procedures[usage.procedure], self.program_variables(&usage.variables));
             let is_duplicate =
                 |candidate: &&mut DimensionUse| candidate.procedure == procedure && candidate.variables == variables;
             match is_repeated.then(|| merged_uses.iter_mut().rev().find(is_duplicate)).flatten() {
@@ -77,7 +77,7 @@ impl ProgramEvidence {
             };
             for &(Tie { procedure, kind, left, right }, weight) in &file.ties {
                 let (left, right) = (numbering.variables[left], numbering.variables[right]);
-                let total = ties.weight(Tie { procedure: numbering.procedures[procedure], kind, left, right });
+                let total = ties.weight_mut(Tie { procedure: numbering.procedures[procedure], kind, left, right });
                 *total = weight.max(*total);
             }
             for &(variable, source) in &file.definitions {
@@ -91,13 +91,13 @@ impl ProgramEvidence {
                     program.arrays.len() - 1
                 });
                 for (merged_evidence, file_evidence) in program.arrays[array].1.iter_mut().zip(dimensions) {
-                    numbering.add_uses(&mut merged_evidence.declared, &file_evidence.declared, is_repeated);
-                    numbering.add_uses(&mut merged_evidence.used, &file_evidence.used, is_repeated);
+                    numbering.add_uses(&mut merged_evidence.bounds, &file_evidence.bounds, is_repeated);
+                    numbering.add_uses(&mut merged_evidence.subscripts, &file_evidence.subscripts, is_repeated);
                 }
             }
             let square =
                 |&(unit, variable): &(usize, usize)| (numbering.procedures[unit], numbering.variables[variable]);
-            program.squares.extend(file.squares.iter().map(square));
+            program.square_uses.extend(file.square_uses.iter().map(square));
             program.add_signatures(file, &numbering);
             numberings.push(numbering);
         }
@@ -105,7 +105,7 @@ impl ProgramEvidence {
         for ((_, file), numbering) in files.iter().zip(&numberings) {
             program.link_arguments(file, numbering, &mut ties);
         }
-        program.ties = ties.all;
+        program.ties = ties.weights;
         program.origins = (0..program.variables.len()).map(|variable| program.origin(variable, &definitions)).collect();
         program.lengths = program.merge_lengths(files, &numberings);
         program
@@ -120,13 +120,13 @@ impl ProgramEvidence {
             let (&(_, source), &count) = sources.max_by_key(|&(_, count)| count)?;
             source.filter(|_| count == total || self.variables[copy].key.starts_with("::") && 4 * count > 3 * total)
         };
-        std::iter::successors(Some(variable), source).take(MAX_COPIES).last().unwrap_or(variable)
+        std::iter::successors(Some(variable), source).take(MAX_COPY_CHAIN).last().unwrap_or(variable)
     }
 
     fn merge_lengths(&self, files: &[(&Path, &FileAxes)], numberings: &[FileNumbering]) -> ProgramLengths {
         let (mut sources, mut facts) = (vec![Vec::new(); self.variables.len()], Vec::new());
         for ((_, file), FileNumbering { variables, procedures }) in files.iter().zip(numberings) {
-            for &(variable, source) in file.definitions.iter().chain(&file.resized) {
+            for &(variable, source) in file.definitions.iter().chain(&file.resized_extents) {
                 sources[variables[variable]].push(source.map(|source| variables[source]));
             }
             let renumbered =
@@ -152,14 +152,14 @@ impl ProgramEvidence {
         let existing_variable = &mut self.variables[index];
         existing_variable.is_summand |= variable.is_summand;
         existing_variable.is_extent |= variable.is_extent;
-        existing_variable.is_running |= variable.is_running;
+        existing_variable.is_incremented |= variable.is_incremented;
         index
     }
 
     fn add_signatures(&mut self, file: &FileAxes, numbering: &FileNumbering) {
         for unit in file.units.iter().filter(|unit| !unit.dummies.is_empty()) {
             let renumbered = |dummy: &DummyEvidence| DummyEvidence {
-                variables: dummy.variables.iter().map(|variables| numbering.all(variables)).collect(),
+                variables: dummy.variables.iter().map(|variables| numbering.program_variables(variables)).collect(),
                 ..dummy.clone()
             };
             let dummies: Vec<DummyEvidence> = unit.dummies.iter().map(renumbered).collect();
@@ -176,9 +176,9 @@ impl ProgramEvidence {
             for (position, keyword, variables) in &call.arguments {
                 let dummy = dummy_for(dummies, *position, keyword.as_deref()).filter(|dummy| !dummy.is_array);
                 let Some(&left) = dummy.and_then(|dummy| dummy.variables.first()?.first()) else { continue };
-                for right in numbering.all(variables) {
+                for right in numbering.program_variables(variables) {
                     let procedure = numbering.procedures[call.procedure];
-                    *ties.weight(Tie { procedure, kind: TieKind::Passed, left, right }) = 1;
+                    *ties.weight_mut(Tie { procedure, kind: TieKind::Passed, left, right }) = 1;
                 }
             }
         }

@@ -57,14 +57,14 @@ pub const REASONS: &[&str] = reasons::AxisReason::IDENTIFIERS;
 
 /// The X rules.
 pub struct Axes {
-    stated: StatedAxes,
+    stated_axes: StatedAxes,
     model: Arc<ProgramAxes>,
 }
 
 impl Axes {
     /// Creates the family, given the axes that the user has stated.
     pub fn new(stated_axes: StatedAxes) -> Self {
-        Axes { stated: stated_axes, model: Arc::default() }
+        Axes { stated_axes, model: Arc::default() }
     }
 
     /// Returns the axes of the program. The result is empty until [`ProgramFamily::solve`] has run.
@@ -81,7 +81,7 @@ impl ProgramFamily for Axes {
     }
 
     fn solve(&mut self, files: &[(&Path, &FileAxes)]) {
-        self.model = Arc::new(model::solve(files, &self.stated));
+        self.model = Arc::new(model::solve(files, &self.stated_axes));
     }
 }
 
@@ -109,7 +109,7 @@ impl Family for Axes {
         // The bounds in a DIMENSION attribute are read once for each entity.
         let mut seen = FxHashSet::default();
         findings.retain(|finding| {
-            let suspect = finding.suspect();
+            let suspect = finding.suspect_location();
             seen.insert((suspect.path.clone(), suspect.start.line, suspect.start.column))
         });
         findings

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::cluster::Balance;
+use super::cluster::EvidenceBalance;
 use super::dimension::{DimensionAxis, common_axis, dimension_axes};
 use super::evidence::{DimensionEvidence, DummyEvidence, FileAxes, TieKind};
 use super::infer::{AxisPartition, StatedAxes, infer_axes};
@@ -36,7 +36,7 @@ pub(super) enum Contrast {
     /// The program mixes the two axes now and then, or a variable has little evidence.
     Doubtful,
     /// The evidence is consistent, but there is little of it.
-    Thin,
+    Sparse,
     /// The evidence is consistent and ample.
     Clear,
 }
@@ -47,9 +47,9 @@ pub(super) struct AxisPair {
     /// The weight of the evidence that the axes differ: each procedure contributes its strongest piece of evidence.
     pub opposition: u32,
     /// The number of procedures that use the two axes in different dimensions of an array.
-    pub separating: usize,
+    pub separating_procedures: usize,
     /// The number of procedures that use one axis in place of the other.
-    pub mixing: u32,
+    pub mixing_procedures: u32,
 }
 
 /// Each pair of axes that a procedure mixes, by using one axis in place of the other, together with that procedure.
@@ -67,9 +67,9 @@ pub(super) struct InferredAxis {
     top_weight: u32,
     /// The largest number of procedures that use this axis and one particular other axis in different dimensions of an
     /// array.
-    separating: usize,
+    separating_procedures: usize,
     /// The number of procedures that use the axis in two dimensions of one array.
-    squaring: usize,
+    squaring_procedures: usize,
 }
 
 /// The facts about a variable that has an axis.
@@ -101,13 +101,13 @@ pub struct ProgramAxes {
     origins: Vec<usize>,
     /// For each variable and axis, the evidence for and against the variable being on that axis. Links from the
     /// variable to itself are excluded.
-    of_variables: FxHashMap<(usize, usize), Balance>,
+    balance_by_variable: FxHashMap<(usize, usize), EvidenceBalance>,
     /// The pairs of a variable and an axis that occur in different dimensions of one array.
     neighbours: FxHashSet<(usize, usize)>,
     /// The pairs of a variable and the axis of a value that is assigned to the variable.
     sources: FxHashSet<(usize, usize)>,
     /// For each node and axis, the evidence for and against the node being on that axis.
-    of_nodes: FxHashMap<(usize, usize), Balance>,
+    balance_by_node: FxHashMap<(usize, usize), EvidenceBalance>,
     arrays: FxHashMap<(String, usize), Vec<Option<DimensionAxis>>>,
     signatures: FxHashMap<String, Option<Vec<DummyEvidence>>>,
 }
@@ -118,7 +118,8 @@ pub(super) fn solve(files: &[(&Path, &FileAxes)], stated_axes: &StatedAxes) -> P
     let _phase = tracing::info_span!("axes", files = files.len()).entered();
     let program = ProgramEvidence::new(files);
     let (partition, groups) = infer_axes(&program, stated_axes);
-    let ProgramEvidence { variables, indices, arrays, signatures, squares, origins, lengths, .. } = program;
+    let ProgramEvidence { variables, indices, arrays, signatures, square_uses: squares, origins, lengths, .. } =
+        program;
     let mut model = ProgramAxes { variables, indices, signatures, origins, lengths, ..ProgramAxes::default() };
     model.add_members(&partition, &groups, stated_axes);
     let mut mixtures = model.add_ties(&partition);
@@ -131,10 +132,10 @@ pub(super) fn solve(files: &[(&Path, &FileAxes)], stated_axes: &StatedAxes) -> P
     }
     let squares = squares.into_iter().filter_map(|(unit, variable)| Some((unit, model.members[variable]?.axis)));
     for (_, axis) in squares.collect::<FxHashSet<_>>() {
-        model.axes[axis].squaring += 1;
+        model.axes[axis].squaring_procedures += 1;
     }
     for (pair, _) in mixtures {
-        model.pairs.entry(pair).or_default().mixing += 1;
+        model.pairs.entry(pair).or_default().mixing_procedures += 1;
     }
     model
 }
@@ -152,14 +153,14 @@ impl ProgramAxes {
                 self.axes.len() - 1
             });
             let (inferred_axis, weight) = (&mut self.axes[axis], partition.weights[node]);
-            if let Some(index) = partition.stated[node] {
+            if let Some(index) = partition.stated_axes[node] {
                 (inferred_axis.name, inferred_axis.is_stated) = (stated_axes[index].0.clone(), true);
             } else if !inferred_axis.is_stated && (inferred_axis.name.is_empty() || weight > inferred_axis.top_weight) {
-                inferred_axis.name = written(&variable.key);
+                inferred_axis.name = display_name(&variable.key);
             }
             inferred_axis.has_extent |= variable.is_extent;
             inferred_axis.top_weight = weight.max(inferred_axis.top_weight);
-            let is_stated = partition.stated[node].is_some();
+            let is_stated = partition.stated_axes[node].is_some();
             self.members.push(Some(AxisMember { axis, weight, is_anchored: !variable.is_local, node, is_stated }));
         }
     }
@@ -173,8 +174,8 @@ impl ProgramAxes {
             for (variable, mut member, partner, axis) in
                 [(tie.left, left, tie.right, right.axis), (tie.right, right, tie.left, left.axis)]
             {
-                self.of_variables.entry((variable, axis)).or_default().add(balance);
-                self.of_nodes.entry((member.node, axis)).or_default().add(balance);
+                self.balance_by_variable.entry((variable, axis)).or_default().add(balance);
+                self.balance_by_node.entry((member.node, axis)).or_default().add(balance);
                 self.neighbours.extend((tie.kind == TieKind::Opposed).then_some((variable, axis)));
                 member.is_anchored |=
                     member.axis == axis && tie.kind != TieKind::Passed && !self.variables[partner].is_local;
@@ -195,9 +196,10 @@ impl ProgramAxes {
         for ((pair, _), weight) in heaviest {
             let evidence = self.pairs.entry(pair).or_default();
             evidence.opposition += weight;
-            evidence.separating += 1;
+            evidence.separating_procedures += 1;
             for axis in [pair.0, pair.1] {
-                self.axes[axis].separating = evidence.separating.max(self.axes[axis].separating);
+                self.axes[axis].separating_procedures =
+                    evidence.separating_procedures.max(self.axes[axis].separating_procedures);
             }
         }
         mixtures
@@ -206,7 +208,7 @@ impl ProgramAxes {
     /// Records the procedures that deviate from the usual axis of a dimension of a shared array. A wrong declaration
     /// thus counts once, however many procedures use the array.
     fn add_mixtures(&self, evidence: &DimensionEvidence, mut usual_axis: Option<usize>, mixtures: &mut Mixtures) {
-        for usage in evidence.declared.iter().chain(&evidence.used) {
+        for usage in evidence.bounds.iter().chain(&evidence.subscripts) {
             let Some(axis) = self.axis_of(&usage.variables) else { continue };
             let expected_axis = *usual_axis.get_or_insert(axis);
             mixtures.extend(
@@ -228,7 +230,7 @@ impl ProgramAxes {
 
     /// Tests whether an axis is used widely, and practically never for two dimensions of one array.
     pub(super) fn is_never_squared(&self, axis: usize) -> bool {
-        self.axes[axis].separating >= PROCEDURES_PER_SQUARE * self.axes[axis].squaring.max(1)
+        self.axes[axis].separating_procedures >= PROCEDURES_PER_SQUARE * self.axes[axis].squaring_procedures.max(1)
     }
 
     /// Tests whether the given variables are all named constants.
@@ -238,7 +240,7 @@ impl ProgramAxes {
 
     /// Tests whether some array has one of `variables` in the subscript or bounds of one dimension, and a variable of
     /// `axis` in another. This suggests that the first variable is not on `axis`.
-    pub(super) fn crosses(&self, variables: &[usize], axis: usize) -> bool {
+    pub(super) fn occurs_beside_axis(&self, variables: &[usize], axis: usize) -> bool {
         variables.iter().any(|&variable| self.neighbours.contains(&(variable, axis)))
     }
 
@@ -267,7 +269,7 @@ impl ProgramAxes {
 
     /// Returns how certain it is that two axes differ, or `None` if they may well be the same.
     pub(super) fn contrast_of_axes(&self, left: usize, right: usize) -> Option<Contrast> {
-        let AxisPair { opposition, mixing, .. } = self.pair(left, right);
+        let AxisPair { opposition, mixing_procedures: mixing, .. } = self.pair(left, right);
         let [first @ .., later_cost] = OPPOSITION_PER_MIXTURE;
         let extra_opposition =
             first.iter().take(mixing as usize).sum::<u32>() + later_cost * mixing.saturating_sub(first.len() as u32);
@@ -280,7 +282,7 @@ impl ProgramAxes {
         } else if ![left, right].iter().all(|&axis| self.axes[axis].has_extent || self.axes[axis].is_stated) {
             None
         } else if is_certain {
-            Some(if opposition >= AMPLE_OPPOSITION { Contrast::Clear } else { Contrast::Thin })
+            Some(if opposition >= AMPLE_OPPOSITION { Contrast::Clear } else { Contrast::Sparse })
         } else {
             is_likely.then_some(Contrast::Doubtful)
         }
@@ -298,10 +300,14 @@ impl ProgramAxes {
         let best = |variables: &[usize], axis| {
             let shares_origin_axis = |&&copy: &&usize| self.axis_of(&[copy]) == self.axis_of(&[self.origins[copy]]);
             let origins = variables.iter().filter(shares_origin_axis).map(|&copy| &self.origins[copy]);
-            variables.iter().chain(origins).filter_map(|&variable| self.distance(variable, axis, is_one_vector)).max()
+            variables
+                .iter()
+                .chain(origins)
+                .filter_map(|&variable| self.variable_contrast(variable, axis, is_one_vector))
+                .max()
         };
         let contrast = axis_contrast.min(best(left, right_axis)?).min(best(right, left_axis)?);
-        let contrast = if is_one_vector && contrast == Contrast::Thin { Contrast::Clear } else { contrast };
+        let contrast = if is_one_vector && contrast == Contrast::Sparse { Contrast::Clear } else { contrast };
         let small = |variables: &[usize]| match *variables {
             [variable] => self.variables[variable].constant.filter(|&value| value <= MAX_SMALL_CONSTANT),
             _ => None,
@@ -312,13 +318,13 @@ impl ProgramAxes {
     /// Returns how certain it is that a variable is not on an axis. A variable can join a large axis through one weak
     /// piece of evidence or through its name alone, so it needs evidence of its own. A variable without a
     /// declaration must also be known to be independent of the sizes on that axis.
-    fn distance(&self, variable: usize, axis: usize, is_independent: bool) -> Option<Contrast> {
+    fn variable_contrast(&self, variable: usize, axis: usize, is_independent: bool) -> Option<Contrast> {
         let member = self.members[variable]?;
         if member.is_stated {
             return Some(Contrast::Clear);
         }
-        let variable_balance = |axis| self.of_variables.get(&(variable, axis)).copied().unwrap_or_default();
-        let node_balance = self.of_nodes.get(&(member.node, axis)).copied().unwrap_or_default();
+        let variable_balance = |axis| self.balance_by_variable.get(&(variable, axis)).copied().unwrap_or_default();
+        let node_balance = self.balance_by_node.get(&(member.node, axis)).copied().unwrap_or_default();
         let support = variable_balance(axis).opposition + variable_balance(member.axis).links;
         let is_central =
             4 * member.weight >= self.axes[member.axis].top_weight && member.weight >= 3 * node_balance.links;
@@ -326,13 +332,13 @@ impl ProgramAxes {
         let is_direct = self.neighbours.contains(&(variable, axis))
             || self.variables[variable].is_local && member.is_anchored && variable_balance(axis).links <= support / 2;
         let is_alias = self.sources.contains(&(variable, axis)) && !self.sources.contains(&(variable, member.axis));
-        let is_unknown = self.variables[variable].is_missing && !is_independent;
+        let is_unknown = self.variables[variable].is_undeclared && !is_independent;
         if is_unknown || is_alias || support == 0 || !(is_opposed || is_central) {
             None
         } else if support < variable_balance(axis).links {
             Some(Contrast::Doubtful)
         } else if !is_direct || node_balance.opposition < AMPLE_OPPOSITION / 2 {
-            Some(Contrast::Thin)
+            Some(Contrast::Sparse)
         } else {
             Some(Contrast::Clear)
         }
@@ -340,7 +346,7 @@ impl ProgramAxes {
 }
 
 /// Returns the name that messages use for the variable with this key.
-pub(super) fn written(key: &str) -> String {
+pub(super) fn display_name(key: &str) -> String {
     match spelling(key).strip_suffix(']').and_then(|name| name.split_once('[')) {
         Some((array, dimension)) => format!("size({array},{dimension})"),
         None => spelling(key).replace('*', ":"),

@@ -17,7 +17,7 @@ use super::reasons::AxisReason;
 use super::rules::MIXED_AXIS_RANGE;
 use super::sites::{BoundTerm, IndexOrigin, NO_VARIABLES, RangeSite, TupleRole};
 use super::subscripts::{cite_dimension, exchanged_with, is_permuted, unused_counter};
-use super::uses::{IndexUse, IndexUses, Suspect};
+use super::uses::{IndexUse, IndexUses, SuspectIndex};
 
 /// A range with one variable left blank, used to find similar ranges. It lists the variables in order, each with the
 /// end of the range at which it occurs. `None` is the blank.
@@ -45,8 +45,8 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
         let range = &self.file.sites.ranges[index];
         match self.file.axis(range.set) {
             _ if range.is_combined => None,
-            Some(axis) => self.misplaced(range, axis, self.uses.of_range(index)),
-            None => self.mixed(range, self.uses.of_range(index)),
+            Some(axis) => self.wrong_axis_finding(range, axis, self.uses.uses_of_range(index)),
+            None => self.mixed_axes_finding(range, self.uses.uses_of_range(index)),
         }
     }
 
@@ -66,16 +66,17 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
                 .filter(|&axis| ends.contains(&Some(axis)));
         }
         ends.into_iter().flatten().rev().max_by_key(|&axis| {
-            let is_outer = range.outer.is_some_and(|outer| file.axis(file.sites.ranges[outer].set) == Some(axis));
-            let has_repair = self.strangers(range, axis).any(|term| self.replacement(range, term, axis).is_some());
-            (!is_outer, Reverse(self.strangers(range, axis).count()), has_repair)
+            let is_outer =
+                range.enclosing_loop.is_some_and(|outer| file.axis(file.sites.ranges[outer].set) == Some(axis));
+            let has_repair = self.off_axis_terms(range, axis).any(|term| self.replacement(range, term, axis).is_some());
+            (!is_outer, Reverse(self.off_axis_terms(range, axis).count()), has_repair)
         })
     }
 
     /// Finds `do j = js, ie`: one end of the range has variables of a different axis from the other end.
-    fn mixed(&self, range: &RangeSite, uses: &[IndexUse<'_>]) -> Option<Finding> {
+    fn mixed_axes_finding(&self, range: &RangeSite, uses: &[IndexUse<'_>]) -> Option<Finding> {
         let (file, expected) = (self.file, self.intended_axis(range, uses)?);
-        let wrong_terms: Vec<BoundTerm> = self.strangers(range, expected).collect();
+        let wrong_terms: Vec<BoundTerm> = self.off_axis_terms(range, expected).collect();
         let is_wrong = |term: BoundTerm| wrong_terms.iter().any(|wrong_term| wrong_term.variable == term.variable);
         let variables = |wants_wrong: bool| -> Vec<usize> {
             let chosen = terms(range).filter(|&(_, term)| is_wrong(term) == wants_wrong);
@@ -92,7 +93,7 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
         let reason = match contrast {
             _ if wrong_terms.iter().all(|&term| self.is_plain_start(range, term)) => Some(AxisReason::PlainStart),
             Contrast::Clear => None,
-            Contrast::Thin => (support < 2).then_some(AxisReason::ThinEvidence),
+            Contrast::Sparse => (support < 2).then_some(AxisReason::ThinEvidence),
             Contrast::Doubtful => Some(AxisReason::UncertainAxes),
         };
         if support == 0 && (reason.is_some() || !is_evident) {
@@ -101,7 +102,7 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
         let text = file.text(range.statement, range.span);
         let message = format!("The range '{text}' mixes two axes");
         let mut finding = file.finding(&MIXED_AXIS_RANGE, range.statement, reason, message);
-        finding.concerns(&text);
+        finding.add_subject(&text);
         for term in &wrong_terms {
             finding.blame(file.location(term.span), format!("not on {}", file.axis_phrase(&correct_variables)));
         }
@@ -125,11 +126,11 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
     }
 
     /// Finds a range that is on one axis but is used only to index dimensions of another axis.
-    fn misplaced(&self, range: &RangeSite, axis: usize, uses: &[IndexUse<'f>]) -> Option<Finding> {
+    fn wrong_axis_finding(&self, range: &RangeSite, axis: usize, uses: &[IndexUse<'f>]) -> Option<Finding> {
         let file = self.file;
         let expected =
             common_axis(uses.iter().map(|usage| usage.expected.axis)).filter(|&expected| expected != axis)?;
-        let Suspect { index: ref first, doubt: reason } = self.uses.strongest(&mut uses.iter())?;
+        let SuspectIndex { index: ref first, doubt: reason } = self.uses.strongest_suspect(&mut uses.iter())?;
         let has_several_arrays = uses.iter().any(|usage| usage.tuple.array != first.tuple.array);
         let is_declaration = first.tuple.role == TupleRole::Declaration;
         if is_declaration && first.expected.basis != AxisBasis::SubscriptsAgainstBounds {
@@ -139,7 +140,7 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
         let has_other_repair = is_permuted(file, first) || unused_counter(file, first).is_some();
         let is_exchanged =
             exchanged_with(file, first).is_some_and(|partner| self.uses.is_confirmed(first.tuple.indices[partner]));
-        let is_alone = !has_several_arrays && (has_other_repair || first.expected.agreeing == 0);
+        let is_alone = !has_several_arrays && (has_other_repair || first.expected.agreeing_count == 0);
         if range.counter.is_some() && (is_alone || is_exchanged) {
             return None;
         }
@@ -157,18 +158,18 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
                 vec![&text, &array],
             ),
         };
-        let mut foreign_terms = self.strangers(range, expected);
+        let mut foreign_terms = self.off_axis_terms(range, expected);
         let foreign_term = foreign_terms.next().filter(|_| foreign_terms.next().is_none());
         let reason = reason.or_else(|| self.size_doubt(range, first, foreign_term));
         let mut finding = file.finding(&MIXED_AXIS_RANGE, range.statement, reason, message);
-        subjects.into_iter().for_each(|subject| finding.concerns(subject));
+        subjects.into_iter().for_each(|subject| finding.add_subject(subject));
         finding.blame(file.location(foreign_term.map_or(range.span, |term| term.span)), format!("not on {phrase}"));
         if range.counter.is_some() {
             cite_use(file, &mut finding, first);
         }
         if is_declaration {
-            let occurrences = counted(first.expected.agreeing as usize, "place");
-            finding.remark(format!("All subscripts in this dimension are on {phrase} ({occurrences})"));
+            let occurrences = counted(first.expected.agreeing_count as usize, "place");
+            finding.add_remark(format!("All subscripts in this dimension are on {phrase} ({occurrences})"));
         } else {
             cite_dimension(file, &mut finding, first);
         }
@@ -203,7 +204,7 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
     }
 
     /// Returns the variables of a range that are on a different axis from the given one.
-    fn strangers(&self, range: &RangeSite, axis: usize) -> impl Iterator<Item = BoundTerm> {
+    fn off_axis_terms(&self, range: &RangeSite, axis: usize) -> impl Iterator<Item = BoundTerm> {
         let bound_terms = terms(range).map(|(_, term)| term);
         bound_terms
             .filter(move |term| self.file.axis_of_variable(term.variable).is_some_and(|term_axis| term_axis != axis))
@@ -251,7 +252,7 @@ fn is_growing_list(file: &AxisFile<'_>, declared: &IndexUse<'_>) -> bool {
     let indices = array_tuples
         .map(|tuple| tuple.indices[declared.dimension])
         .filter(|index| index.origin == IndexOrigin::Variable);
-    indices.flat_map(|index| &sites.sets[index.set]).any(|&variable| sites.variables[variable].is_running)
+    indices.flat_map(|index| &sites.sets[index.set]).any(|&variable| sites.variables[variable].is_incremented)
 }
 
 /// Returns the variables of a range, each with the bound in which it occurs: 0 for the first and 1 for the second.

@@ -15,7 +15,7 @@ use camfort_syntax::{
 };
 use smallvec::{SmallVec, smallvec};
 
-use super::indices::{IndexReader, opaque};
+use super::indices::{IndexReader, opaque_index};
 use super::lengths::operands::MaskShapes;
 use super::sites::{
     ArgumentSite, AssignmentSite, CallWithAxes, DummySite, FileSites, IndexOrigin, IndexSite, NO_VARIABLES,
@@ -42,7 +42,7 @@ fn read_tree(view: &FileView<'_>) -> FileSites {
         (reader.0.statement, reader.0.unit) = (id, unit);
         while reader.0.loops.pop_if(|(_, last)| *last < id).is_some() {}
         if matches!(statement.kind, declarative!()) {
-            reader.declaration(&statement.kind);
+            reader.read_declaration(&statement.kind);
         } else {
             reader.action(statement);
             reader.0.read_operands(&statement.kind, &mut masks);
@@ -74,76 +74,78 @@ fn switched_size(formula: &Expression) -> Option<&Expression> {
 struct SiteReader<'t>(IndexReader<'t>);
 
 impl<'t> SiteReader<'t> {
-    fn declaration(&mut self, kind: &'t StatementKind) {
+    fn read_declaration(&mut self, kind: &'t StatementKind) {
         for (entity, shape) in kind.shapes() {
-            self.shape(entity.name, shape);
+            self.read_shape(entity.name, shape);
         }
         if let StatementKind::Parameter(constants) = kind {
-            constants.iter().for_each(|(name, value)| self.initial_value(*name, value));
+            constants.iter().for_each(|(name, value)| self.read_initial_value(*name, value));
         } else if let StatementKind::TypeDeclaration(declaration) = kind {
             for entity in &declaration.entities {
                 if let Some(Initializer::Value(value)) = entity.initial.as_deref() {
-                    self.initial_value(entity.name, value);
+                    self.read_initial_value(entity.name, value);
                 }
             }
         } else if let StatementKind::Subroutine(subprogram) | StatementKind::Function(subprogram) = kind {
-            let dummies = subprogram.dummies.iter().map(|&dummy| self.dummy(dummy)).collect();
+            let dummies = subprogram.dummies.iter().map(|&dummy| self.dummy_site(dummy)).collect();
             self.0.sites.procedures.push(ProcedureSite { unit: self.0.unit, dummies });
         }
     }
 
     /// Returns the entity that the current statement declares: a variable, or a component of the enclosing type.
-    fn declared(&mut self, name: Identifier) -> Option<usize> {
+    fn declared_entity(&mut self, name: Identifier) -> Option<usize> {
         let IndexReader { tree, resolved, statement, .. } = self.0;
         let construct = tree.construct_of[statement].map(|construct| &tree.constructs[construct]);
         let Some(construct) = construct.filter(|construct| construct.kind != ConstructKind::Block) else {
-            return Some(self.0.identities.of_symbol(resolved.symbol_at(statement, name.name)?));
+            return Some(self.0.identities.entity_of_symbol(resolved.symbol_at(statement, name.name)?));
         };
         let StatementKind::DerivedType { name: type_name, .. } = &tree.statements[*construct.headers.first()?].kind
         else {
             return None;
         };
         let type_ = resolved.symbol(resolved.symbol_at(statement, type_name.name)?).type_?.derived()?;
-        Some(self.0.identities.of_component(Some(type_), name.name))
+        Some(self.0.identities.entity_of_component(Some(type_), name.name))
     }
 
-    fn shape(&mut self, name: Identifier, shape: &ArraySpec) {
-        let (Some(entity), Some(last)) = (self.declared(name), shape.dimensions.last()) else { return };
-        let array = self.0.array(entity, shape.dimensions.len());
+    fn read_shape(&mut self, name: Identifier, shape: &ArraySpec) {
+        let (Some(entity), Some(last)) = (self.declared_entity(name), shape.dimensions.last()) else { return };
+        let array = self.0.intern_array(entity, shape.dimensions.len());
         match last {
             DimensionSpec::Colon(_) => return,
             DimensionSpec::Star(_) if shape.dimensions.len() <= 2 => self.0.sites.arrays[array].is_storage = true,
             DimensionSpec::Star(_) | DimensionSpec::Explicit(..) => {}
         }
         let bounds = |dimension: &DimensionSpec| match dimension {
-            DimensionSpec::Explicit(lower, upper) => self.0.range([lower.as_ref(), Some(upper)], None),
-            DimensionSpec::Colon(_) | DimensionSpec::Star(_) => opaque(shape.span),
+            DimensionSpec::Explicit(lower, upper) => self.0.read_range([lower.as_ref(), Some(upper)], None),
+            DimensionSpec::Colon(_) | DimensionSpec::Star(_) => opaque_index(shape.span),
         };
         let indices = shape.dimensions.iter().map(bounds).collect();
         self.0.add_tuple(array, TupleRole::Declaration, shape.span, indices);
     }
 
-    fn initial_value(&mut self, name: Identifier, value: &Expression) {
-        if let Some(entity) = self.declared(name).filter(|&entity| self.0.identities.all[entity].may_be_integer()) {
-            let variable = self.0.variable(entity, String::new());
-            self.define(variable, switched_size(value).unwrap_or(value));
+    fn read_initial_value(&mut self, name: Identifier, value: &Expression) {
+        if let Some(entity) =
+            self.declared_entity(name).filter(|&entity| self.0.identities.entities[entity].may_be_integer())
+        {
+            let variable = self.0.intern_variable(entity, String::new());
+            self.record_definition(variable, switched_size(value).unwrap_or(value));
         }
     }
 
-    fn dummy(&mut self, dummy: DummyArgument) -> (String, DummySite) {
+    fn dummy_site(&mut self, dummy: DummyArgument) -> (String, DummySite) {
         let DummyArgument::Name(name) = dummy else { return (String::new(), DummySite::Other) };
-        let reference = Reference::of_name(name);
+        let reference = Reference::from_name(name);
         let array = self.0.last_array(&reference).map(DummySite::Array);
-        let site = array.or_else(|| self.0.designated(&reference).map(DummySite::Integer));
+        let site = array.or_else(|| self.0.designated_variable(&reference).map(DummySite::Integer));
         (self.0.tree.names.text(name.name).to_owned(), site.unwrap_or(DummySite::Other))
     }
 
-    fn define(&mut self, variable: usize, expression: &Expression) {
-        let value = self.0.index(expression);
+    fn record_definition(&mut self, variable: usize, expression: &Expression) {
+        let value = self.0.read_index(expression);
         if self.0.sites.sets[value.set].contains(&variable) {
             let is_in_loop = self.is_in_loop();
             let variable = &mut self.0.sites.variables[variable];
-            variable.is_running |= variable.is_local && is_in_loop;
+            variable.is_incremented |= variable.is_local && is_in_loop;
             return;
         }
         if let ExpressionKind::Reference(table) = &expression.kind
@@ -151,14 +153,14 @@ impl<'t> SiteReader<'t> {
         {
             self.0.add_lookup(variable, table);
         } else if value.set == NO_VARIABLES && self.0.loops.len() > 1 {
-            self.flattening(variable, expression);
+            self.record_flattening(variable, expression);
         }
         self.0.sites.assignments.push(AssignmentSite { unit: self.0.unit, variable, value });
     }
 
     /// Records that a variable is a flattened index over several loops, as in `column = i + (j-1)*nx`.
     #[expect(clippy::wildcard_enum_match_arm, reason = "a flattened index is plain arithmetic")]
-    fn flattening(&mut self, variable: usize, value: &Expression) {
+    fn record_flattening(&mut self, variable: usize, value: &Expression) {
         let (mut pending, mut counters) = (vec![value], Vec::new());
         while let Some(expression) = pending.pop() {
             match &expression.kind {
@@ -171,7 +173,7 @@ impl<'t> SiteReader<'t> {
             }
         }
         if counters.iter().any(|&range| range != counters[0]) {
-            let variable_set = self.0.set(smallvec![variable]);
+            let variable_set = self.0.intern_set(smallvec![variable]);
             for range in counters {
                 self.0.sites.lookups.push((self.0.unit, variable_set, self.0.sites.ranges[range].set));
             }
@@ -180,7 +182,7 @@ impl<'t> SiteReader<'t> {
 
     /// Returns the two variable sets whose axes an equality test relates: the two sides of `nx == ny`, or the indices
     /// in a symmetry test such as `a(i,j) == a(j,i)`.
-    fn compared(&mut self, left: &Expression, right: &Expression) -> Option<(usize, usize)> {
+    fn compared_sets(&mut self, left: &Expression, right: &Expression) -> Option<(usize, usize)> {
         let (ExpressionKind::Reference(left), ExpressionKind::Reference(right)) = (&left.kind, &right.kind) else {
             return None;
         };
@@ -199,8 +201,8 @@ impl<'t> SiteReader<'t> {
         drop(exchanged);
         let [left, right] = [left, right].map(|operand| {
             let is_counter = operand.as_name().is_some_and(|name| self.0.loop_over(name.name).is_some());
-            let variable = self.0.designated(operand).filter(|_| !is_counter)?;
-            Some(self.0.set(smallvec![variable]))
+            let variable = self.0.designated_variable(operand).filter(|_| !is_counter)?;
+            Some(self.0.intern_set(smallvec![variable]))
         });
         left.zip(right)
     }
@@ -222,7 +224,7 @@ impl<'t> SiteReader<'t> {
 
     fn open_loop(&mut self, counter: Identifier, lower: Option<&Expression>, upper: &Expression) {
         if !limits::reached!(MAX_LOOPS, self.0.loops.len() >= MAX_LOOPS)
-            && let IndexOrigin::Range(range) = self.0.range([lower, Some(upper)], Some(counter)).origin
+            && let IndexOrigin::Range(range) = self.0.read_range([lower, Some(upper)], Some(counter)).origin
         {
             self.0.loops.push((range, self.end_of_construct()));
         }
@@ -235,22 +237,24 @@ impl<'t> SiteReader<'t> {
             .for_each(|control| self.open_loop(control.variable, Some(&control.lower), &control.upper));
     }
 
-    fn subscript(&mut self, item: &Argument, role: TupleRole) -> IndexSite {
+    fn read_subscript(&mut self, item: &Argument, role: TupleRole) -> IndexSite {
         match &item.value {
-            ArgumentValue::Section(section) => self.0.range([section.lower.as_deref(), section.upper.as_deref()], None),
-            ArgumentValue::Expression(upper) if role == TupleRole::Declaration => {
-                self.0.range([None, Some(upper)], None)
+            ArgumentValue::Section(section) => {
+                self.0.read_range([section.lower.as_deref(), section.upper.as_deref()], None)
             }
-            ArgumentValue::Expression(index) => self.0.index(index),
+            ArgumentValue::Expression(upper) if role == TupleRole::Declaration => {
+                self.0.read_range([None, Some(upper)], None)
+            }
+            ArgumentValue::Expression(index) => self.0.read_index(index),
             ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted | ArgumentValue::Multiple(_) => {
-                opaque(item.span)
+                opaque_index(item.span)
             }
         }
     }
 
     /// Records the parts of a designator that are arrays with subscripts.
-    fn tuples(&mut self, reference: &Reference, classes: &[PartClass], access: Access) {
-        let entities = self.0.identities.of_parts(self.0.statement, &reference.parts);
+    fn read_tuples(&mut self, reference: &Reference, classes: &[PartClass], access: Access) {
+        let entities = self.0.identities.entities_of_parts(self.0.statement, &reference.parts);
         for (position, (part, entity)) in reference.parts.iter().zip(entities).enumerate() {
             let (PartClass::Array { rank }, Some(list)) = (classes[position], part.lists.first()) else { continue };
             let is_last = position + 1 == reference.parts.len();
@@ -258,30 +262,36 @@ impl<'t> SiteReader<'t> {
                 Access::Allocated | Access::PointerAssigned if is_last => TupleRole::Declaration,
                 _ => TupleRole::Reference,
             };
-            let array = self.0.array(entity, rank as usize);
-            let indices = list.items.iter().map(|item| self.subscript(item, role)).collect();
+            let array = self.0.intern_array(entity, rank as usize);
+            let indices = list.items.iter().map(|item| self.read_subscript(item, role)).collect();
             let start = reference.parts[0].name.span.start;
             self.0.add_tuple(array, role, Span::new(start, list.span.end.max(start)), indices);
         }
     }
 
-    fn call(&mut self, procedure: &Reference) -> Option<()> {
+    fn read_call(&mut self, procedure: &Reference) -> Option<()> {
         let [part] = &procedure.parts[..] else { return None };
         let callee = self.0.identities.procedure_key(self.0.resolved.symbol_at(self.0.statement, part.name.name)?)?;
         let (tree, statement) = (self.0.tree, self.0.statement);
         let mut arguments = Vec::new();
         for (position, argument) in procedure.arguments().enumerate() {
-            if let Some(value) = argument.expression().and_then(|value| self.passed(value)) {
+            if let Some(value) = argument.expression().and_then(|value| self.passed_value(value)) {
                 let keyword = argument.keyword.map(|keyword| tree.names.text(keyword.name).to_owned());
                 arguments.push(ArgumentSite { position, keyword, span: argument.span, value });
             }
         }
         let choice = tree.construct_of[statement].filter(|&id| tree.constructs[id].headers.len() > 1);
-        self.0.sites.calls.push(CallWithAxes { statement, unit: self.0.unit, callee, arguments, choice });
+        self.0.sites.calls.push(CallWithAxes {
+            statement,
+            unit: self.0.unit,
+            callee,
+            arguments,
+            branching_construct: choice,
+        });
         Some(())
     }
 
-    fn passed(&mut self, value: &Expression) -> Option<PassedValue> {
+    fn passed_value(&mut self, value: &Expression) -> Option<PassedValue> {
         if let ExpressionKind::Reference(reference) = &value.kind
             && let Some(array) = self.0.last_array(reference)
         {
@@ -292,11 +302,11 @@ impl<'t> SiteReader<'t> {
             let section_dimensions: SmallVec<_> = (0..list.items.len()).filter(is_section).collect();
             if !section_dimensions.is_empty() {
                 return Some(PassedValue::Array(array, section_dimensions));
-            } else if self.0.designated(reference).is_none() {
+            } else if self.0.designated_variable(reference).is_none() {
                 return Some(PassedValue::Element(array));
             }
         }
-        Some(self.0.index(value)).filter(|index| index.set != NO_VARIABLES).map(PassedValue::Integer)
+        Some(self.0.read_index(value)).filter(|index| index.set != NO_VARIABLES).map(PassedValue::Integer)
     }
 }
 
@@ -309,9 +319,9 @@ impl<'t> Visitor<'t> for SiteReader<'t> {
         }
         let classes = self.0.resolved.classify(self.0.tree, self.0.statement, reference);
         if access == Access::Called || classes[..] == [PartClass::Function] {
-            self.call(reference);
+            self.read_call(reference);
         } else {
-            self.tuples(reference, &classes, access);
+            self.read_tuples(reference, &classes, access);
         }
         walk_reference(self, reference, access);
     }
@@ -322,7 +332,7 @@ impl<'t> Visitor<'t> for SiteReader<'t> {
             self.open_loop(implied.variable, Some(&implied.lower), &implied.upper);
         } else if let ExpressionKind::Binary(test) = &expression.kind
             && let [(BinaryOperator::Equal | BinaryOperator::NotEqual, second)] = &test.rest[..]
-            && let Some((left, right)) = self.compared(&test.first, second)
+            && let Some((left, right)) = self.compared_sets(&test.first, second)
         {
             self.0.sites.comparisons.push((self.0.unit, left, right));
         }
@@ -352,11 +362,11 @@ impl<'t> StatementVisitor<'t> for SiteReader<'t> {
             let is_cyclic = step.as_deref().and_then(as_reference).is_some();
             self.open_loop(counter, (!is_cyclic).then_some(lower), upper);
         } else if let StatementKind::Assignment { target, value } = kind
-            && let Some(variable) = self.0.designated(target)
+            && let Some(variable) = self.0.designated_variable(target)
         {
-            self.define(variable, value);
+            self.record_definition(variable, value);
         }
     }
 
-    fn not_understood(&mut self) {}
+    fn unparsed_statement(&mut self) {}
 }

@@ -19,7 +19,7 @@ const MAX_NEIGHBOURS: usize = 32;
 /// The number of similar arrays that are needed as evidence for the intended shape of an array.
 const MIN_SIBLINGS: usize = 3;
 /// The number of declarations in a file that make a shape with a repeated axis a convention.
-const MIN_CONVENTION: usize = 3;
+const MIN_DECLARATIONS_FOR_CONVENTION: usize = 3;
 
 /// Finds `real :: t(nx,ny,nx)` in a program that has practically no other array with that axis twice.
 ///
@@ -35,7 +35,7 @@ pub(super) fn repeated_bounds(file: &AxisFile<'_>) -> Vec<Finding> {
         let mut counts: FxHashMap<Vec<Option<usize>>, usize> = FxHashMap::default();
         for tuple in declarations() {
             let axis = |dimension: usize| file.axis(tuple.indices[dimension].set);
-            if pairs(tuple).all(|(first, second)| axis(first).is_some() && axis(first) != axis(second)) {
+            if dimension_pairs(tuple).all(|(first, second)| axis(first).is_some() && axis(first) != axis(second)) {
                 (0..tuple.indices.len()).for_each(|gap| *counts.entry(shape_without(tuple, gap)).or_default() += 1);
             }
         }
@@ -47,7 +47,7 @@ pub(super) fn repeated_bounds(file: &AxisFile<'_>) -> Vec<Finding> {
         let is_untested = |dimension: usize| {
             let dimension_axis = file.dimension(tuple.array, dimension);
             dimension_axis.is_some_and(|dimension_axis| {
-                dimension_axis.basis == AxisBasis::Bounds && dimension_axis.subscripts == 0
+                dimension_axis.basis == AxisBasis::Bounds && dimension_axis.subscript_count == 0
             })
         };
         let upper = |dimension: usize| match tuple.indices[dimension].origin {
@@ -57,14 +57,14 @@ pub(super) fn repeated_bounds(file: &AxisFile<'_>) -> Vec<Finding> {
         let is_repeat = |&(first, second): &(usize, usize)| {
             upper(first).is_some() && upper(first) == upper(second) && (is_untested(first) || is_untested(second))
         };
-        let Some((first, second)) = pairs(tuple).find(is_repeat) else { continue };
+        let Some((first, second)) = dimension_pairs(tuple).find(is_repeat) else { continue };
         // Two repeated axes, as in `a(nx,ny,nx,ny)`, make a matrix that maps one field to another.
-        if pairs(tuple).filter(is_repeat).any(|(other_dimension, _)| upper(other_dimension) != upper(first)) {
+        if dimension_pairs(tuple).filter(is_repeat).any(|(other_dimension, _)| upper(other_dimension) != upper(first)) {
             continue;
         }
         let (suspect, partner) = if is_untested(second) { (second, first) } else { (first, second) };
         let set = tuple.indices[suspect].set;
-        let is_unusual = !file.has_missing(set)
+        let is_unusual = !file.has_undeclared_variable(set)
             && file.axis(set).is_some_and(|axis| {
                 file.model.is_never_squared(axis) && file.compared_with(tuple.unit, axis).is_empty()
             });
@@ -72,7 +72,7 @@ pub(super) fn repeated_bounds(file: &AxisFile<'_>) -> Vec<Finding> {
         let has_same_shape = |declaration: &&TupleSite| {
             declaration.indices.iter().map(|index| index.set).eq(tuple.indices.iter().map(|index| index.set))
         };
-        let is_convention = || declarations().filter(has_same_shape).nth(MIN_CONVENTION - 1).is_some();
+        let is_convention = || declarations().filter(has_same_shape).nth(MIN_DECLARATIONS_FOR_CONVENTION - 1).is_some();
         if !is_unusual || second == first + 1 && !has_siblings() || is_convention() {
             continue;
         }
@@ -80,10 +80,10 @@ pub(super) fn repeated_bounds(file: &AxisFile<'_>) -> Vec<Finding> {
         let message = format!("Dimensions {} and {} of '{array}' are both on {phrase}", first + 1, second + 1);
         let reason = (tuple.indices.len() == 2).then_some(AxisReason::SquareMatrix);
         let mut finding = file.finding(&MIXED_AXIS_RANGE, tuple.statement, reason, message);
-        finding.concerns(&array);
+        finding.add_subject(&array);
         finding.blame(file.location(tuple.indices[suspect].span), "no subscript confirms these bounds");
         finding.cite(file.location(tuple.indices[partner].span), "the same axis");
-        finding.remark("Few or no other arrays in the program have two dimensions on this axis");
+        finding.add_remark("Few or no other arrays in the program have two dimensions on this axis");
         findings.push(finding);
     }
     findings
@@ -101,11 +101,11 @@ pub(super) fn repeated_subscripts(file: &AxisFile<'_>) -> Vec<Finding> {
         let is_open = |dimension| file.dimension(tuple.array, dimension).is_none();
         let is_storage = file.sites.arrays[tuple.array].is_storage;
         for (first, second) in
-            pairs(tuple).filter(|&(first, second)| !is_storage && (is_open(first) || is_open(second)))
+            dimension_pairs(tuple).filter(|&(first, second)| !is_storage && (is_open(first) || is_open(second)))
         {
             let (left, right) = (&tuple.indices[first], &tuple.indices[second]);
             let (diagonal, crosses_axes) = counts.entry((tuple.array, first, second)).or_default();
-            if let Some(range) = counter(left).filter(|&range| counter(right) == Some(range)) {
+            if let Some(range) = counter_range(left).filter(|&range| counter_range(right) == Some(range)) {
                 *diagonal += 1;
                 diagonals.push((position, first, second, range));
             } else {
@@ -117,35 +117,35 @@ pub(super) fn repeated_subscripts(file: &AxisFile<'_>) -> Vec<Finding> {
     for (position, first, second, range) in diagonals {
         let tuple = &tuples[position];
         let uses_counter =
-            |tuple: &TupleSite, range: usize| tuple.indices.iter().any(|index| counter(index) == Some(range));
+            |tuple: &TupleSite, range: usize| tuple.indices.iter().any(|index| counter_range(index) == Some(range));
         let nearby = tuples[position.saturating_sub(MAX_NEIGHBOURS)..].iter().take(2 * MAX_NEIGHBOURS);
         let siblings = nearby.filter(|neighbour| {
             neighbour.statement == tuple.statement && neighbour.array != tuple.array && uses_counter(neighbour, range)
         });
         let omitted = siblings.flat_map(|sibling| &sibling.indices).find(|index| {
-            counter(index).is_some_and(|other_range| !uses_counter(tuple, other_range))
+            counter_range(index).is_some_and(|other_range| !uses_counter(tuple, other_range))
                 && is_clear(index.set, tuple.indices[first].set)
         });
         let Some(omitted) = omitted.filter(|_| counts[&(tuple.array, first, second)] == (1, true)) else { continue };
         let array = file.array_name(tuple);
         let message = format!("Subscripts {} and {} of '{array}' use the same loop variable", first + 1, second + 1);
         let mut finding = file.finding(&WRONG_AXIS_SUBSCRIPT, tuple.statement, None, message);
-        finding.concerns(&array);
+        finding.add_subject(&array);
         let (start, end) = (tuple.indices[first].span.start, tuple.indices[second].span.end);
         finding.blame(file.location(Span::new(start, end.max(start))), "on the diagonal");
         finding.cite(file.location(omitted.span), "this loop variable is missing from the reference");
-        finding.remark(format!("Elsewhere, '{array}' has two different loop variables in these subscripts"));
+        finding.add_remark(format!("Elsewhere, '{array}' has two different loop variables in these subscripts"));
         findings.push(finding);
     }
     findings
 }
 
 /// Returns all pairs of dimension numbers of an array reference or declaration, the smaller number first.
-fn pairs(tuple: &TupleSite) -> impl Iterator<Item = (usize, usize)> {
+fn dimension_pairs(tuple: &TupleSite) -> impl Iterator<Item = (usize, usize)> {
     (0..tuple.indices.len()).flat_map(|second| (0..second).map(move |first| (first, second)))
 }
 
 /// Returns the range of the loop, if the index is a loop variable.
-fn counter(index: &IndexSite) -> Option<usize> {
+fn counter_range(index: &IndexSite) -> Option<usize> {
     if let IndexOrigin::Counter(range, _) = index.origin { Some(range) } else { None }
 }

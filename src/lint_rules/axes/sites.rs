@@ -25,13 +25,13 @@ pub(super) struct AxisVariable {
     /// Whether a procedure owns the variable.
     pub is_local: bool,
     /// Whether the declaration was not found.
-    pub is_missing: bool,
+    pub is_undeclared: bool,
     /// Whether the variable is added to or subtracted from another variable, as a halo width is.
     pub is_summand: bool,
     /// Whether the variable is a bound in a declaration or an allocation.
     pub is_extent: bool,
     /// Whether the variable is local and is incremented explicitly in a loop, as in `m = m + 1`.
-    pub is_running: bool,
+    pub is_incremented: bool,
 }
 
 /// Returns the last name of a key: `isc` for the component `g%isc`.
@@ -61,9 +61,9 @@ pub(super) struct FileSites {
     pub calls: Vec<CallWithAxes>,
     pub procedures: Vec<ProcedureSite>,
     /// The groups of operands that must have equal lengths.
-    pub conforming: Vec<(UnitId, Vec<OperandLength>)>,
+    pub conforming_operands: Vec<(UnitId, Vec<OperandLength>)>,
     /// The extents that are declared, allocated or assigned, each with its new value if that is a variable.
-    pub resized: Vec<(usize, Option<usize>)>,
+    pub resized_extents: Vec<(usize, Option<usize>)>,
     /// The sections that run from 1 to a variable.
     pub prefixes: Vec<LengthFact>,
 }
@@ -107,7 +107,7 @@ pub(super) struct RangeSite {
     /// The loop variable, if this is the range of a loop.
     pub counter: Option<(Name, Span)>,
     /// The range of the enclosing loop.
-    pub outer: Option<usize>,
+    pub enclosing_loop: Option<usize>,
 }
 
 /// The form of a subscript or an integer argument.
@@ -158,7 +158,7 @@ pub(super) struct TupleSite {
     pub role: TupleRole,
     pub indices: SmallVec<[IndexSite; 3]>,
     /// The range of the innermost enclosing loop.
-    pub outer: Option<usize>,
+    pub enclosing_loop: Option<usize>,
 }
 
 /// An assignment to a variable, or its initial value.
@@ -178,7 +178,7 @@ pub(super) struct CallWithAxes {
     pub callee: String,
     pub arguments: Vec<ArgumentSite>,
     /// The construct around the call, if it has several branches.
-    pub choice: Option<ConstructId>,
+    pub branching_construct: Option<ConstructId>,
 }
 
 /// An actual argument that may be associated with an axis: an integer or an array.

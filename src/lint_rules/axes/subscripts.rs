@@ -9,7 +9,7 @@ use super::file::AxisFile;
 use super::reasons::AxisReason;
 use super::rules::WRONG_AXIS_SUBSCRIPT;
 use super::sites::{IndexOrigin, RangeSite, TupleRole};
-use super::uses::{IndexSource, IndexUse, IndexUses, Suspect};
+use super::uses::{IndexSource, IndexUse, IndexUses, SuspectIndex};
 
 /// Returns the X002 findings of a file, one for each distinct reference of a statement. The ranges in `reported_ranges` already
 /// have a finding.
@@ -19,20 +19,22 @@ pub(super) fn findings<'f>(
     reported_ranges: &FxHashSet<usize>,
 ) -> Vec<Finding> {
     let mut findings = Vec::new();
-    for tuple_uses in uses.all.chunk_by(|left, right| std::ptr::eq(left.tuple, right.tuple)) {
+    for tuple_uses in uses.uses.chunk_by(|left, right| std::ptr::eq(left.tuple, right.tuple)) {
         let is_open = |usage: &&IndexUse<'_>| {
             usage.tuple.role == TupleRole::Reference
                 && !matches!(usage.index().origin, IndexOrigin::Range(_))
-                && !uses.is_habit(usage.source())
+                && !uses.is_deliberate_deviation(usage.source())
                 && !matches!(usage.source(), IndexSource::Range(range) if reported_ranges.contains(&range))
         };
-        findings.extend(uses.strongest(&mut tuple_uses.iter().filter(is_open)).map(|suspect| finding(file, suspect)));
+        findings.extend(
+            uses.strongest_suspect(&mut tuple_uses.iter().filter(is_open)).map(|suspect| finding(file, suspect)),
+        );
     }
     findings.dedup_by(|next, first| (&next.location, &next.message) == (&first.location, &first.message));
     findings
 }
 
-fn finding(file: &AxisFile<'_>, suspect: Suspect<'_>) -> Finding {
+fn finding(file: &AxisFile<'_>, suspect: SuspectIndex<'_>) -> Finding {
     let usage = &suspect.index;
     let (tuple, index) = (usage.tuple, usage.index());
     let (array, number) = (file.array_name(tuple), usage.dimension + 1);
@@ -49,9 +51,9 @@ fn finding(file: &AxisFile<'_>, suspect: Suspect<'_>) -> Finding {
     };
     let reason = suspect.doubt.or_else(|| is_diagonal(file, usage).then_some(AxisReason::Diagonal));
     let mut finding = file.finding(&WRONG_AXIS_SUBSCRIPT, tuple.statement, reason, message);
-    finding.concerns(&array);
+    finding.add_subject(&array);
     if partner.is_none() {
-        finding.concerns(&text);
+        finding.add_subject(&text);
     }
     for index in std::iter::once(index).chain(partner.map(|other_dimension| tuple.indices[other_dimension])) {
         finding.blame(file.location(index.span), format!("on {}", file.axis_phrase(&file.sets[index.set])));
@@ -77,7 +79,7 @@ fn finding(file: &AxisFile<'_>, suspect: Suspect<'_>) -> Finding {
         && let Some(&RangeSite { statement, counter: Some((_, counter)), .. }) = unused_counter(file, usage)
     {
         file.suggest(&mut finding, tuple.statement, name, file.text(statement, counter));
-        if usage.expected.agreeing == 0 && !is_repeated(usage) {
+        if usage.expected.agreeing_count == 0 && !is_repeated(usage) {
             finding.withhold_replacement("the declared bounds may be wrong instead");
         }
     }
@@ -100,10 +102,13 @@ fn is_repeated(usage: &IndexUse<'_>) -> bool {
 /// neither the enclosing loops nor the other subscripts in the loop are on the axis of the dimension.
 fn is_diagonal(file: &AxisFile<'_>, usage: &IndexUse<'_>) -> bool {
     let (sites, tuple) = (&file.sites, usage.tuple);
-    let loops =
-        std::iter::successors(tuple.outer, |&outer| sites.ranges[outer].outer).map(|range| sites.ranges[range].set);
-    let in_loop =
-        sites.tuples.iter().filter(|neighbour| neighbour.outer == tuple.outer).flat_map(|neighbour| &neighbour.indices);
+    let loops = std::iter::successors(tuple.enclosing_loop, |&outer| sites.ranges[outer].enclosing_loop)
+        .map(|range| sites.ranges[range].set);
+    let in_loop = sites
+        .tuples
+        .iter()
+        .filter(|neighbour| neighbour.enclosing_loop == tuple.enclosing_loop)
+        .flat_map(|neighbour| &neighbour.indices);
     let mut sets = loops.chain(in_loop.map(|index| index.set));
     is_repeated(usage) && sets.all(|set| file.axis(set) != Some(usage.expected.axis))
 }
@@ -112,17 +117,17 @@ fn is_diagonal(file: &AxisFile<'_>, usage: &IndexUse<'_>) -> bool {
 pub(super) fn cite_dimension(file: &AxisFile<'_>, finding: &mut Finding, usage: &IndexUse<'_>) {
     let (expected, number) = (usage.expected, usage.dimension + 1);
     let phrase = file.axis_phrase(&expected.witnesses);
-    let agreeing_uses = match expected.agreeing {
+    let agreeing_uses = match expected.agreeing_count {
         1 => "1 other loop or statement".to_owned(),
         count => format!("{count} other loops or statements"),
     };
-    let evidence = match (expected.basis, expected.agreeing) {
+    let evidence = match (expected.basis, expected.agreeing_count) {
         (AxisBasis::Bounds, 0) => "its bounds alone".to_owned(),
         (AxisBasis::Bounds, _) => format!("its bounds and {agreeing_uses}"),
         (AxisBasis::Subscripts | AxisBasis::SubscriptsAgainstBounds, _) => agreeing_uses,
     };
     let array = file.array_name(usage.tuple);
-    finding.remark(format!("Dimension {number} of '{array}' is on {phrase}, according to {evidence}"));
+    finding.add_remark(format!("Dimension {number} of '{array}' is on {phrase}, according to {evidence}"));
     if let Some(bounds) = file.declared_bounds(usage.tuple.array, usage.dimension)
         && file.axis(bounds.set) == Some(expected.axis)
     {
@@ -159,7 +164,7 @@ pub(super) fn unused_counter<'f>(file: &'f AxisFile<'_>, usage: &IndexUse<'_>) -
             .iter()
             .any(|index| matches!(index.origin, IndexOrigin::Counter(counter_range, _) if counter_range == range))
     };
-    let mut candidates = std::iter::successors(usage.tuple.outer, |&range| ranges[range].outer)
+    let mut candidates = std::iter::successors(usage.tuple.enclosing_loop, |&range| ranges[range].enclosing_loop)
         .filter(|&range| file.axis(ranges[range].set) == Some(usage.expected.axis) && !is_used(range));
     candidates.next().filter(|_| candidates.next().is_none()).map(|range| &ranges[range])
 }

@@ -18,7 +18,7 @@ const MAX_AGREEING_PER_DEVIATION: u32 = 20;
 const MIN_DEVIATING_SOURCES: usize = 4;
 /// If one loop or variable is on the wrong axis in this many subscripts, that is taken to be intended, as in a
 /// transposed layout.
-const MIN_HABIT: usize = 12;
+const MIN_DELIBERATE_DEVIATIONS: usize = 12;
 /// The number of subscripts that must agree with a dimension's axis if there is little evidence that the two axes
 /// differ.
 const MIN_AGREEING: u32 = 3;
@@ -26,7 +26,7 @@ const MIN_AGREEING: u32 = 3;
 /// in support of a finding.
 const AMPLE_CONFIRMATION: usize = 4;
 /// The number of deviating subscripts in one procedure that still count as a single slip.
-const MAX_COPIES_OF_SLIP: u32 = 2;
+const MAX_DEVIATIONS_PER_MISTAKE: u32 = 2;
 
 /// An index in a dimension whose axis is known.
 #[derive(Clone, Copy)]
@@ -51,7 +51,7 @@ impl IndexUse<'_> {
 }
 
 /// An index that seems to be on the wrong axis.
-pub(super) struct Suspect<'f> {
+pub(super) struct SuspectIndex<'f> {
     pub index: IndexUse<'f>,
     /// The weakness of the evidence against the index, if there is one.
     pub doubt: Option<AxisReason>,
@@ -67,18 +67,18 @@ pub(super) enum IndexSource {
 /// The uses of one [`IndexSource`].
 #[derive(Default)]
 struct SourceUses<'f> {
-    all: Vec<IndexUse<'f>>,
+    uses: Vec<IndexUse<'f>>,
     /// The number of uses of the loop or variable in dimensions that are declared on its own axis.
-    confirming: usize,
+    confirming_count: usize,
     /// The number of uses in dimensions of other axes.
-    deviating: usize,
+    deviating_count: usize,
 }
 
 /// The indices of a file in dimensions with known axes.
 pub(super) struct IndexUses<'f> {
     file: &'f AxisFile<'f>,
     /// The uses in source order.
-    pub all: Vec<IndexUse<'f>>,
+    pub uses: Vec<IndexUse<'f>>,
     by_source: FxHashMap<IndexSource, SourceUses<'f>>,
     /// For each unit and pair of axes, the loops, sections and variables that are on one of the axes but index a
     /// dimension of the other.
@@ -87,7 +87,7 @@ pub(super) struct IndexUses<'f> {
     /// `q(ny-j,i)`.
     rotations: FxHashSet<(UnitId, usize)>,
     /// The variables that are assigned several times, not always with a value of their own axis.
-    reused: FxHashSet<usize>,
+    reused_variables: FxHashSet<usize>,
     /// For each table lookup or flattened index: its unit, the variable set of the index, and the axis of the result.
     translations: FxHashSet<(UnitId, usize, usize)>,
 }
@@ -98,8 +98,15 @@ impl<'f> IndexUses<'f> {
         let (by_source, deviations, rotations) = Default::default();
         let lookups = file.sites.lookups.iter();
         let translations = lookups.filter_map(|&(unit, to, from)| Some((unit, from, file.axis(to)?))).collect();
-        let mut uses =
-            IndexUses { file, all: Vec::new(), by_source, deviations, rotations, reused: reused(file), translations };
+        let mut uses = IndexUses {
+            file,
+            uses: Vec::new(),
+            by_source,
+            deviations,
+            rotations,
+            reused_variables: reused_variables(file),
+            translations,
+        };
         for tuple in file.sites.tuples.iter().filter(|tuple| tuple.role != TupleRole::Inquiry) {
             if (0..tuple.indices.len()).any(|dimension| is_rotated(file, tuple, dimension)) {
                 uses.rotations.insert((tuple.unit, tuple.array));
@@ -116,54 +123,55 @@ impl<'f> IndexUses<'f> {
 
     fn add(&mut self, usage: IndexUse<'f>) {
         let source_uses = self.by_source.entry(usage.source()).or_default();
-        source_uses.all.push(usage);
-        self.all.push(usage);
+        source_uses.uses.push(usage);
+        self.uses.push(usage);
         match self.file.axis(usage.index().set) {
             Some(axis) if axis != usage.expected.axis => {
-                source_uses.deviating += 1;
+                source_uses.deviating_count += 1;
                 self.deviations.entry(deviation_key(&usage, axis)).or_default().insert(usage.source());
             }
-            Some(_) => source_uses.confirming += usize::from(usage.expected.basis == AxisBasis::Bounds),
+            Some(_) => source_uses.confirming_count += usize::from(usage.expected.basis == AxisBasis::Bounds),
             None => {}
         }
     }
 
     /// Returns the uses of a loop variable or a section.
-    pub(super) fn of_range(&self, range: usize) -> &[IndexUse<'f>] {
-        self.by_source.get(&IndexSource::Range(range)).map_or(&[], |uses| &uses.all)
+    pub(super) fn uses_of_range(&self, range: usize) -> &[IndexUse<'f>] {
+        self.by_source.get(&IndexSource::Range(range)).map_or(&[], |uses| &uses.uses)
     }
 
     /// Tests whether an index is a loop variable that is used in at least one dimension that is declared on its axis.
     pub(super) fn is_confirmed(&self, index: IndexSite) -> bool {
         let IndexOrigin::Counter(range, _) = index.origin else { return false };
-        self.by_source.get(&IndexSource::Range(range)).is_some_and(|uses| uses.confirming > 0)
+        self.by_source.get(&IndexSource::Range(range)).is_some_and(|uses| uses.confirming_count > 0)
     }
 
     /// Tests whether a loop or variable is used for another axis so often that it must be intended.
-    pub(super) fn is_habit(&self, source: IndexSource) -> bool {
-        self.by_source[&source].deviating >= MIN_HABIT
+    pub(super) fn is_deliberate_deviation(&self, source: IndexSource) -> bool {
+        self.by_source[&source].deviating_count >= MIN_DELIBERATE_DEVIATIONS
     }
 
     /// Returns the most suspect of the given indices. The first index wins a tie.
-    pub(super) fn strongest(&self, uses: &mut dyn Iterator<Item = &IndexUse<'f>>) -> Option<Suspect<'f>> {
+    pub(super) fn strongest_suspect(&self, uses: &mut dyn Iterator<Item = &IndexUse<'f>>) -> Option<SuspectIndex<'f>> {
         uses.filter_map(|usage| self.suspect(usage)).min_by_key(|suspect| suspect.doubt.is_some())
     }
 
     /// Returns `None` if an index is not suspect.
-    fn suspect(&self, usage: &IndexUse<'f>) -> Option<Suspect<'f>> {
+    fn suspect(&self, usage: &IndexUse<'f>) -> Option<SuspectIndex<'f>> {
         let (model, expected, index) = (self.file.model, usage.expected, usage.index());
         let index_variables = &self.file.sets[index.set];
         let contrast = model.contrast(index_variables, &expected.witnesses)?;
         let sources = self.deviations.get(&deviation_key(usage, model.axis_of(index_variables)?))?.len();
-        let is_frequent = expected.deviating * MAX_AGREEING_PER_DEVIATION > expected.agreeing;
+        let is_frequent = expected.deviating_count * MAX_AGREEING_PER_DEVIATION > expected.agreeing_count;
         let is_convention = expected.deviating_procedures >= MIN_DEVIATING_PROCEDURES && is_frequent
             || self.file.compared_with(usage.tuple.unit, expected.axis).contains(&model.axis_of(index_variables)?)
             || sources >= MIN_DEVIATING_SOURCES
             || self.rotations.contains(&(usage.tuple.unit, usage.tuple.array));
-        let SourceUses { confirming, deviating, .. } = self.by_source[&usage.source()];
+        let SourceUses { confirming_count: confirming, deviating_count: deviating, .. } =
+            self.by_source[&usage.source()];
         // A variable other than a loop variable gets its axis only from its uses.
         let is_confirmed = confirming >= deviating;
-        let is_reused = self.file.sites.sets[index.set].iter().any(|variable| self.reused.contains(variable));
+        let is_reused = self.file.sites.sets[index.set].iter().any(|variable| self.reused_variables.contains(variable));
         let is_variable = matches!(usage.source(), IndexSource::Variables(..));
         if is_convention || is_variable && (is_reused || !is_confirmed) {
             return None;
@@ -172,24 +180,25 @@ impl<'f> IndexUses<'f> {
         let has_extents = model.has_extent(&expected.witnesses)
             && if is_variable { is_confirmed } else { model.has_extent(index_variables) };
         // All statements of a loop already count as one.
-        let copies = if matches!(index.origin, IndexOrigin::Counter(..)) { 1 } else { MAX_COPIES_OF_SLIP };
-        let is_one_slip = expected.deviating <= copies && expected.deviating_procedures <= 1;
+        let copies = if matches!(index.origin, IndexOrigin::Counter(..)) { 1 } else { MAX_DEVIATIONS_PER_MISTAKE };
+        let is_one_slip = expected.deviating_count <= copies && expected.deviating_procedures <= 1;
         let is_isolated = unsettled.is_none() && has_extents && is_one_slip;
         // After `p = owner(t)`, the procedure itself shows that `t` must be translated for the arrays of `p`.
         let is_translated = self.translations.contains(&(usage.tuple.unit, index.set, expected.axis));
-        let support =
-            expected.agreeing + u32::from(is_translated) + u32::from(confirming >= AMPLE_CONFIRMATION * deviating);
+        let support = expected.agreeing_count
+            + u32::from(is_translated)
+            + u32::from(confirming >= AMPLE_CONFIRMATION * deviating);
         let reason = match contrast {
             Contrast::Clear => unsettled,
-            Contrast::Thin if is_isolated && support > 0 => {
+            Contrast::Sparse if is_isolated && support > 0 => {
                 (support < MIN_AGREEING).then_some(AxisReason::ThinEvidence)
             }
             Contrast::Doubtful if is_isolated && is_confirmed && support >= MIN_AGREEING => {
                 Some(AxisReason::UncertainAxes)
             }
-            Contrast::Thin | Contrast::Doubtful => return None,
+            Contrast::Sparse | Contrast::Doubtful => return None,
         };
-        Some(Suspect { index: *usage, doubt: reason })
+        Some(SuspectIndex { index: *usage, doubt: reason })
     }
 
     /// Returns the reason why the dimension of an index may not be tied to its axis.
@@ -197,24 +206,26 @@ impl<'f> IndexUses<'f> {
         let (model, expected, index_variables) = (self.file.model, usage.expected, &self.file.sets[usage.index().set]);
         let is_vector = usage.tuple.indices.len() == 1;
         match expected.basis {
-            AxisBasis::Bounds => (expected.deviating > expected.agreeing.max(1)).then_some(AxisReason::OthersDeviate),
+            AxisBasis::Bounds => {
+                (expected.deviating_count > expected.agreeing_count.max(1)).then_some(AxisReason::OthersDeviate)
+            }
             AxisBasis::Subscripts if is_vector => Some(AxisReason::VectorWithoutBounds),
             AxisBasis::Subscripts => {
-                (expected.deviating > 1 + expected.agreeing / 10).then_some(AxisReason::OthersDeviate)
+                (expected.deviating_count > 1 + expected.agreeing_count / 10).then_some(AxisReason::OthersDeviate)
             }
             // One named constant is often the capacity of unrelated lists whose lengths are only known at run time.
             // A list of selected items likewise has room for all items, and no array has both as its dimensions.
             AxisBasis::SubscriptsAgainstBounds => {
                 let is_shared_capacity =
                     model.are_constant(index_variables) && !model.are_constant(&expected.witnesses);
-                let is_selection = is_vector && !model.crosses(index_variables, expected.axis);
+                let is_selection = is_vector && !model.occurs_beside_axis(index_variables, expected.axis);
                 (is_shared_capacity || is_selection).then_some(AxisReason::Capacity)
             }
         }
     }
 }
 
-fn reused(file: &AxisFile<'_>) -> FxHashSet<usize> {
+fn reused_variables(file: &AxisFile<'_>) -> FxHashSet<usize> {
     let mut assigned: FxHashMap<usize, (usize, bool)> = FxHashMap::default();
     for site in &file.sites.assignments {
         let (count, has_other_value) = assigned.entry(site.variable).or_default();

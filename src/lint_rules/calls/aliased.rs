@@ -1,7 +1,9 @@
 //! C004: one variable is passed as an input and as a result, and the callee reads an element after writing it.
 
 use camfort_diagnostics::{Finding, Location};
-use camfort_math::symbolic::{Atom, Condition, SymbolicVariable, Term, any_place, difference, place_term, substitute};
+use camfort_math::symbolic::{
+    Atom, Condition, SymbolicVariable, Term, any_variable, difference, substitute, variable_term,
+};
 use camfort_semantics::values::accesses::{
     AccessKind, AccessSubscript, DataAccess, SymbolicRange, UnitAccesses, ValueOrigin,
 };
@@ -35,23 +37,24 @@ pub(super) fn finding(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option
     let pairs = results.iter().flat_map(|&result| inputs.iter().map(move |&input| [result, input]));
     let mut pairs = pairs.filter(|&[result, input]| forms[result] == forms[input]).peekable();
     pairs.peek()?;
-    call.inspect(callee, |body| {
+    call.inspect_callee(callee, |body| {
         let unit = body.accesses();
         let actual_of = |variable| {
-            let ValueOrigin::Entry(key) = &unit.value(variable).origin else { return None };
+            let ValueOrigin::Entry(key) = &unit.value_info(variable).origin else { return None };
             let name = body.file.tree().names.text(body.file.names().symbol(key.symbol).name);
-            actuals[callee.position(name).filter(|_| key.components.is_empty())?]
+            actuals[callee.dummy_position(name).filter(|_| key.components.is_empty())?]
         };
         // Dummy arguments that get the same expression share the first of their symbolic variables.
         let passed_value = |variable: SymbolicVariable| {
             let actual = actual_of(variable)?;
             let has_same_actual = |&candidate: &SymbolicVariable| actual_of(candidate).map(form) == Some(form(actual));
-            call.value(actual).or_else(|| (0..variable.0).map(SymbolicVariable).find(has_same_actual).map(place_term))
+            call.constant_value(actual)
+                .or_else(|| (0..variable.0).map(SymbolicVariable).find(has_same_actual).map(variable_term))
         };
         pairs.find_map(|pair| {
             let [result, input] = pair.map(|position| dummies[position].name.as_str());
             let (write, read, is_decided) =
-                AliasedBody { body, unit, passed: &passed_value }.conflict(result, input)?;
+                AliasedBody { body, unit, passed_value: &passed_value }.conflict(result, input)?;
             let message =
                 format!("'{}' overwrites its input '{input}', which is also passed as '{result}'", callee.name);
             let actual = actuals[pair[0]]?;
@@ -59,11 +62,11 @@ pub(super) fn finding(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option
             let [write, read] = [write, read].map(|access| Location::from_span(body.file.view.texts(), access.span));
             cite_callee(&mut finding, write, "an element is written");
             cite_callee(&mut finding, read, "the element is then read");
-            finding.help("pass a copy as the input");
+            finding.set_help("pass a copy as the input");
             if !is_decided {
-                finding.lower(CallReason::UndecidedCondition);
+                finding.lower_severity(CallReason::UndecidedCondition);
             } else if call.is_ignored(actual) {
-                finding.lower(CallReason::IgnoredResult);
+                finding.lower_severity(CallReason::IgnoredResult);
             }
             Some(finding)
         })
@@ -87,7 +90,7 @@ fn is_contiguous(actual: &Expression) -> bool {
 struct AliasedBody<'f, 't> {
     body: ProcedureContext<'f, 't>,
     unit: &'f UnitAccesses,
-    passed: &'f dyn Fn(SymbolicVariable) -> Option<Term>,
+    passed_value: &'f dyn Fn(SymbolicVariable) -> Option<Term>,
 }
 
 impl<'f> AliasedBody<'f, '_> {
@@ -103,7 +106,7 @@ impl<'f> AliasedBody<'f, '_> {
                 .into_iter()
                 .flatten()
                 .flat_map(|dimension| [&dimension.lower, &dimension.upper]);
-            Vec::from_iter(bounds.rev().skip(1).map(|bound| substitute(bound.as_ref()?, self.passed)))
+            Vec::from_iter(bounds.rev().skip(1).map(|bound| substitute(bound.as_ref()?, self.passed_value)))
         };
         if unit.has_entry
             || layout(result) != layout(input)
@@ -116,11 +119,12 @@ impl<'f> AliasedBody<'f, '_> {
         };
         let reads = Vec::from_iter(accesses(input, AccessKind::Read));
         let is_self_copy = |write: &DataAccess| {
-            let StatementKind::Assignment { value, .. } = tree.statements[write.statement].kind.executed() else {
+            let StatementKind::Assignment { value, .. } = tree.statements[write.statement].kind.executed_statement()
+            else {
                 return false;
             };
             as_reference(value).is_some_and(|reference| reference.parts[0].name.name == resolved.symbol(input).name)
-                && unit.within(write.statement..=write.statement).iter().any(|read| {
+                && unit.accesses_in(write.statement..=write.statement).iter().any(|read| {
                     read.variable.symbol == input
                         && read.variable.components == write.variable.components
                         && read.subscripts == write.subscripts
@@ -143,43 +147,49 @@ impl<'f> AliasedBody<'f, '_> {
             return None;
         }
         let unit = self.unit;
-        let loops = unit.chain(write.innermost).chain(unit.chain(read.innermost));
+        let loops = unit.loop_and_ancestors(write.innermost_loop).chain(unit.loop_and_ancestors(read.innermost_loop));
         let counters: Vec<_> = loops.map(|id| unit.loops[id].counter.as_ref()).collect::<Option<_>>()?;
-        let ranges = Condition::all(counters.iter().filter_map(|counter| counter.range())).substitute(self.passed)?;
+        let ranges =
+            Condition::all(counters.iter().filter_map(|counter| counter.range())).substitute(self.passed_value)?;
         // The first and the last element coincide if a size is 1, which is not evidence.
         let bounds = counters.iter().filter_map(|counter| counter.bounds());
-        let long = bounds.filter_map(|(lower, upper)| Condition::less(lower, upper)?.substitute(self.passed));
+        let long = bounds.filter_map(|(lower, upper)| Condition::less(lower, upper)?.substitute(self.passed_value));
         let long = Condition::all(long.filter(|is_long| *is_long != Condition::False));
         let mut is_free = |variable| !ranges.mentions(variable);
         // The read is in the same iteration of all common loops, or in a later iteration of one of them.
-        let common = unit.common_loop(write.innermost, read.innermost);
-        let is_later = write.statement < read.statement || write.statement == read.statement && trails(read, write);
+        let common = unit.common_loop(write.innermost_loop, read.innermost_loop);
+        let is_later =
+            write.statement < read.statement || write.statement == read.statement && read_trails_write(read, write);
         let mut orders = Vec::from_iter(is_later.then_some((common, Condition::True)));
-        for carrier in unit.chain(common).map(|id| &unit.loops[id]) {
+        for carrier in unit.loop_and_ancestors(common).map(|id| &unit.loops[id]) {
             let counter = carrier.counter.as_ref()?;
             let (write_iteration, read_iteration) =
-                (place_term(counter.variable), place_term(unit.twin(counter.variable)));
+                (variable_term(counter.variable), variable_term(unit.twin(counter.variable)));
             let (low, high) =
                 if counter.step? > 0 { (write_iteration, read_iteration) } else { (read_iteration, write_iteration) };
             orders.push((carrier.parent, Condition::less(&low, &high)?));
         }
         let mut cases = Vec::new();
         for (shared, order) in orders {
-            let later_execution = unit.other_execution(shared);
-            let mut parts =
-                vec![order, long.clone(), unit.domain(write), unit.domain(read).substitute(&later_execution)?];
+            let later_execution = unit.twin_substitution(shared);
+            let mut parts = vec![
+                order,
+                long.clone(),
+                unit.execution_condition(write),
+                unit.execution_condition(read).substitute(&later_execution)?,
+            ];
             for (write_subscript, read_subscript) in write.subscripts.iter().zip(&read.subscripts) {
-                let ([first, last], [from, to]) = (ends(write_subscript)?, ends(read_subscript)?);
-                let is_shifted = shift(read_subscript, write_subscript).is_some();
+                let ([first, last], [from, to]) = (index_range(write_subscript)?, index_range(read_subscript)?);
+                let is_shifted = index_distance(read_subscript, write_subscript).is_some();
                 for (write_end, read_end, is_below) in [(first, to, true), (last, from, false)] {
                     let Some((write_bound, read_bound)) = write_end.zip(read_end) else { continue };
                     // An unknown offset, such as a time level or an index array, usually keeps the elements apart.
-                    let distance = substitute(&difference(write_bound, read_bound)?, self.passed)?;
+                    let distance = substitute(&difference(write_bound, read_bound)?, self.passed_value)?;
                     let mut is_varying = |variable| {
-                        unit.value(variable).origin != ValueOrigin::Counter && !unit.is_fixed_in(variable, None)
+                        unit.value_info(variable).origin != ValueOrigin::Counter && !unit.is_fixed_in(variable, None)
                     };
-                    if !is_shifted && any_place(&distance, &mut is_free)
-                        || any_place(read_bound, &mut is_varying)
+                    if !is_shifted && any_variable(&distance, &mut is_free)
+                        || any_variable(read_bound, &mut is_varying)
                         || is_flattened(read_bound)
                     {
                         return None;
@@ -194,33 +204,34 @@ impl<'f> AliasedBody<'f, '_> {
             }
             cases.push(Condition::all(parts));
         }
-        let guards = Condition::all([write.guard.clone(), read.guard.clone()]).substitute(self.passed)?;
-        Some((Condition::any(cases).substitute(self.passed)?, !guards.any_place(&mut is_free)))
+        let guards = Condition::all([write.guard.clone(), read.guard.clone()]).substitute(self.passed_value)?;
+        Some((Condition::any(cases).substitute(self.passed_value)?, !guards.any_variable(&mut is_free)))
     }
 }
 
 /// Tests whether an array assignment reads a section that starts before the one that it writes. A compiler makes no
 /// temporary copy for two dummy arguments.
-fn trails(read: &DataAccess, write: &DataAccess) -> bool {
+fn read_trails_write(read: &DataAccess, write: &DataAccess) -> bool {
     let sections =
         read.subscripts.iter().zip(&write.subscripts).filter(|pair| matches!(pair.1, AccessSubscript::Range(_)));
-    let mut shifts = sections.filter_map(|(read_subscript, write_subscript)| shift(read_subscript, write_subscript));
+    let mut shifts =
+        sections.filter_map(|(read_subscript, write_subscript)| index_distance(read_subscript, write_subscript));
     shifts.rfind(|&shift| shift != 0).is_some_and(|shift| shift < 0)
 }
 
 /// Returns the distance from the first written index to the first used one, if it is constant.
-fn shift(read_subscript: &AccessSubscript, write_subscript: &AccessSubscript) -> Option<i64> {
-    difference(ends(read_subscript)?[0]?, ends(write_subscript)?[0]?)?.as_constant()
+fn index_distance(read_subscript: &AccessSubscript, write_subscript: &AccessSubscript) -> Option<i64> {
+    difference(index_range(read_subscript)?[0]?, index_range(write_subscript)?[0]?)?.as_constant()
 }
 
 /// Tests whether a subscript is like `i + (j-1)*n`. Only the caller knows that its rows do not overlap.
 fn is_flattened(subscript: &Term) -> bool {
     let is_sum = subscript.terms().count() > 1;
-    subscript.terms().any(|(atom, factor)| matches!(atom, Atom::Applied(_)) || is_sum && factor.unsigned_abs() > 1)
+    subscript.terms().any(|(atom, factor)| matches!(atom, Atom::Application(_)) || is_sum && factor.unsigned_abs() > 1)
 }
 
 /// Returns the first and the last index of a subscript that selects all indices between them.
-fn ends(subscript: &AccessSubscript) -> Option<[Option<&Term>; 2]> {
+fn index_range(subscript: &AccessSubscript) -> Option<[Option<&Term>; 2]> {
     match subscript {
         AccessSubscript::Index(index) => Some([Some(index); 2]),
         AccessSubscript::Range(SymbolicRange { lower, upper }) => Some([lower.as_ref(), upper.as_ref()]),

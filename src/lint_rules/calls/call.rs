@@ -26,9 +26,9 @@ pub(super) struct CallingFile<'f, 't> {
     pub externals: &'f ExternalProcedures,
     pub signatures: &'f ProgramSignatures,
     /// The signatures of the file's own procedures in this configuration.
-    pub own: IndexVec<UnitId, OnceCell<Vec<Signature>>>,
+    pub own_signatures: IndexVec<UnitId, OnceCell<Vec<Signature>>>,
     /// The other files whose procedures have been inspected.
-    pub opened: RefCell<FxHashMap<PathBuf, Option<FileView<'t>>>>,
+    pub opened_files: RefCell<FxHashMap<PathBuf, Option<FileView<'t>>>>,
 }
 
 impl<'f, 't> CallingFile<'f, 't> {
@@ -44,7 +44,7 @@ impl<'f, 't> CallingFile<'f, 't> {
         if let Some(name) = site.external.filter(|_| locations.contains(&None))
             && site.symbol.is_some_and(|id| !self.context.names().symbol(id).is_doubtful)
         {
-            let files = self.externals.files(name, self.context.tree()).into_iter();
+            let files = self.externals.defining_files(name, self.context.tree()).into_iter();
             locations = files.map(|file| Some(ProcedureLocation::OtherFile { file, module: None, name })).collect();
         }
         let signatures = |location| Some(self.signatures_at(location)).filter(|candidates| !candidates.is_empty());
@@ -54,12 +54,12 @@ impl<'f, 't> CallingFile<'f, 't> {
 
     fn signatures_at(&self, location: ProcedureLocation<'_>) -> Vec<&Signature> {
         match location {
-            ProcedureLocation::Here(id) => {
-                let new = || Signature::of_procedure(ProcedureContext { file: self.context, id }, &self.types);
-                Vec::from_iter(self.own[id].get_or_init(new).first())
+            ProcedureLocation::ThisFile(id) => {
+                let new = || Signature::for_procedure(ProcedureContext { file: self.context, id }, &self.types);
+                Vec::from_iter(self.own_signatures[id].get_or_init(new).first())
             }
             ProcedureLocation::OtherFile { file, module, name } => {
-                self.signatures.named(module, name).into_iter().filter(|signature| signature.file == file).collect()
+                self.signatures.lookup(module, name).into_iter().filter(|signature| signature.file == file).collect()
             }
         }
     }
@@ -79,7 +79,7 @@ pub(crate) struct ResolvedCall<'f, 't> {
 
 impl ResolvedCall<'_, '_> {
     /// Returns the most severe finding of some rules. Each rule judges by the callee that suits the call best.
-    pub(super) fn most_severe(&self, rules: &[CallRule]) -> Option<Finding> {
+    pub(super) fn most_severe_finding(&self, rules: &[CallRule]) -> Option<Finding> {
         let mildest = |rule: &CallRule| {
             let findings: Option<Vec<_>> = self.callees.iter().map(|callee| rule(self, callee)).collect();
             findings?.into_iter().min_by_key(|finding| finding.severity)
@@ -88,12 +88,12 @@ impl ResolvedCall<'_, '_> {
     }
 
     /// Applies a function to the body of a callee, in the configuration of the caller. This may parse another file.
-    pub(crate) fn inspect<T>(
+    pub(crate) fn inspect_callee<T>(
         &self,
         callee: &Signature,
         inspect_body: impl FnOnce(ProcedureContext<'_, '_>) -> Option<T>,
     ) -> Option<T> {
-        if let Some(ProcedureLocation::Here(id)) = self.site.known() {
+        if let Some(ProcedureLocation::ThisFile(id)) = self.site.known_callee() {
             return inspect_body(ProcedureContext { id, ..self.caller });
         }
         let (project, configuration) = (self.caller.file.view.project(), self.caller.file.view.configuration());
@@ -102,7 +102,7 @@ impl ResolvedCall<'_, '_> {
                 (project.read(&callee.file).ok()?, project.is_affected(&callee.file, configuration));
             Some(if is_affected { view.in_configuration(configuration.clone()) } else { view })
         };
-        let view = self.file.opened.borrow_mut().entry(callee.file.clone()).or_insert_with(open).clone()?;
+        let view = self.file.opened_files.borrow_mut().entry(callee.file.clone()).or_insert_with(open).clone()?;
         let file = &FileContext::new(&view);
         let (procedures, text) = (file.accesses().procedures.public_procedures(), |name| view.tree().names.text(name));
         let qualified_name = (callee.module.as_deref(), callee.name.as_str());
@@ -134,7 +134,7 @@ impl ResolvedCall<'_, '_> {
     /// Tests whether an actual argument is a local variable that is read only by passing it to this callee.
     pub(super) fn is_ignored(&self, actual: &Expression) -> bool {
         let (tree, Some(symbol)) = (self.caller.file.tree(), self.symbol(actual)) else { return false };
-        let is_shared = symbol.use_associated || symbol.in_common || symbol.equivalenced || symbol.is_target;
+        let is_shared = symbol.use_associated || symbol.in_common || symbol.is_equivalenced || symbol.is_target;
         let mentions = self.caller.mentions().all().iter();
         matches!(symbol.kind, SymbolKind::Variable)
             && symbol.scope == self.caller.file.names().scope_of(tree.units[self.caller.id].last)
@@ -148,11 +148,11 @@ impl ResolvedCall<'_, '_> {
     }
 
     /// Returns the value of an integer constant, or 0 or 1 for a logical literal.
-    pub(super) fn value(&self, actual: &Expression) -> Option<Term> {
+    pub(super) fn constant_value(&self, actual: &Expression) -> Option<Term> {
         if let ExpressionKind::Literal(Literal { kind: LiteralKind::Logical(flag), .. }) = actual.kind {
             return Some(constant(flag.into()));
         }
-        self.caller.file.names().constant(self.caller.file.tree(), self.site.statement, actual).map(constant)
+        self.caller.file.names().integer_constant(self.caller.file.tree(), self.site.statement, actual).map(constant)
     }
 
     /// Returns a finding on the call, with a label on one part of it.
@@ -161,7 +161,7 @@ impl ResolvedCall<'_, '_> {
         let locate = |span| Location::from_span(&tree.source.texts, span);
         let mut finding = Finding::new(rule, locate(tree.statements[self.site.statement].span), message);
         finding.blame(locate(span), label);
-        finding.concerns(self.site.name);
+        finding.add_subject(self.site.name);
         finding
     }
 }
@@ -169,7 +169,7 @@ impl ResolvedCall<'_, '_> {
 /// Marks evidence in a callee. A remark repeats it for another file, whose lines are not shown.
 pub(super) fn cite_callee(finding: &mut Finding, location: Location, fact: &str) {
     if location.path != finding.location.path {
-        finding.remark(format!("At {}:{}, {fact}", paths::text(&location.path), location.start.line));
+        finding.add_remark(format!("At {}:{}, {fact}", paths::text(&location.path), location.start.line));
     }
     finding.cite(location, fact);
 }

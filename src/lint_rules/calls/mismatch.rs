@@ -6,7 +6,7 @@ use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::{Finding, Severity, paths};
 use camfort_semantics::names::{ExpressionType, Symbol, SymbolKind, TypeCategory, TypeKind};
 use camfort_syntax::forms::as_name;
-use camfort_syntax::intrinsics::{MPI, NETCDF};
+use camfort_syntax::intrinsics::{MPI_PREFIXES, NETCDF_PREFIXES};
 use camfort_syntax::{Expression, ExpressionKind};
 
 use super::call::ResolvedCall;
@@ -19,19 +19,20 @@ use crate::context::MentionContext;
 /// Returns the most severe mismatch between a call and an external procedure.
 pub(super) fn finding(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option<Finding> {
     // A project's own version of these libraries is a stub, and the real procedures accept any type.
-    let is_stub = |name: &str| MPI.iter().chain(NETCDF).any(|prefix| name.starts_with(prefix));
-    let name = call.site.external.filter(|name| !is_stub(name) && !callee.is_bound && !call.site.has_keywords())?;
+    let is_stub = |name: &str| MPI_PREFIXES.iter().chain(NETCDF_PREFIXES).any(|prefix| name.starts_with(prefix));
+    let name = call.site.external.filter(|name| !is_stub(name) && !callee.has_bind_c && !call.site.has_keywords())?;
     let (mut finding, view) = (mismatch(call, callee)?, call.caller.file.view);
     // The collected configurations of the callee need not include the caller's combination of macros.
     if view.project().is_affected(&callee.file, view.configuration()) {
-        let exact = call.inspect(callee, |body| Some(Signature::of_procedure(body, &FileTypes::new(body.file))))?;
+        let exact =
+            call.inspect_callee(callee, |body| Some(Signature::for_procedure(body, &FileTypes::new(body.file))))?;
         finding = mismatch(call, exact.first()?)?;
     }
-    finding.remark(format!("'{name}' is defined in {}", paths::text(&callee.file)));
+    finding.add_remark(format!("'{name}' is defined in {}", paths::text(&callee.file)));
     let has_rival =
-        || call.file.signatures.named(None, name).iter().any(|definition| mismatch(call, definition).is_none());
+        || call.file.signatures.lookup(None, name).iter().any(|definition| mismatch(call, definition).is_none());
     if callee.file.parent() != view.path().parent() && (callee.is_beside_program || has_rival()) {
-        finding.lower(CallReason::OtherDefinition);
+        finding.lower_severity(CallReason::OtherDefinition);
     }
     Some(finding)
 }
@@ -52,20 +53,24 @@ fn mismatch(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option<Finding> 
     let label = missing_dummy.map_or("called here".to_owned(), |dummy| format!("gets nothing for '{}'", dummy.name));
     let mut finding = call.finding(&ARGUMENT_COUNT, site.span, &label, message);
     if let Some(shifted) = worst.filter(|worst| worst.severity > Severity::Note) {
-        finding.remark(shifted.message);
+        finding.add_remark(shifted.message);
     } else if missing_dummy.is_none() {
-        finding.lower(if actual_count > expected { CallReason::SurplusArguments } else { CallReason::UnusedArgument });
+        finding.lower_severity(if actual_count > expected {
+            CallReason::SurplusArguments
+        } else {
+            CallReason::UnusedArgument
+        });
     }
     Some(finding)
 }
 
-fn differ(left: ExpressionType, right: ExpressionType) -> bool {
+fn types_differ(left: ExpressionType, right: ExpressionType) -> bool {
     left.category != right.category
         || left.kind.bytes().zip(right.kind.bytes()).is_some_and(|(left_size, right_size)| left_size != right_size)
 }
 
 /// Returns the reason why a value of one type may be read correctly as another type.
-fn tolerance(call: &ResolvedCall<'_, '_>, left: ExpressionType, right: ExpressionType) -> Option<CallReason> {
+fn tolerance_reason(call: &ResolvedCall<'_, '_>, left: ExpressionType, right: ExpressionType) -> Option<CallReason> {
     if left.category != right.category {
         return (!left.category.is_data() && !right.category.is_data()).then_some(CallReason::SameBits);
     }
@@ -83,20 +88,23 @@ fn wrong_result(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option<Findi
         (true, true) => {
             let symbol = call.caller.file.names().symbol(call.site.symbol?);
             let declared_type =
-                call.file.types.of_symbol(symbol).filter(|_| !matches!(symbol.kind, SymbolKind::Generic { .. }))?;
-            let result = callee.result.filter(|&result| differ(declared_type, result))?;
-            (format!("returns {result}, but has the type {declared_type} here"), tolerance(call, declared_type, result))
+                call.file.types.symbol_type(symbol).filter(|_| !matches!(symbol.kind, SymbolKind::Generic { .. }))?;
+            let result = callee.result.filter(|&result| types_differ(declared_type, result))?;
+            (
+                format!("returns {result}, but has the type {declared_type} here"),
+                tolerance_reason(call, declared_type, result),
+            )
         }
     };
     let mut finding = call.finding(&ARGUMENT_TYPE, call.site.span, "called here", format!("'{}' {fault}", callee.name));
-    reason.into_iter().for_each(|reason| finding.lower(reason));
+    reason.into_iter().for_each(|reason| finding.lower_severity(reason));
     Some(finding)
 }
 
 fn wrong_type(call: &ResolvedCall<'_, '_>, actual: &Expression, dummy: &SignatureDummy) -> Option<Finding> {
     let (expected, symbol, names) = (dummy.type_?, call.symbol(actual), &call.caller.file.tree().names);
     let actual_type =
-        call.file.types.of_expression(call.site.statement, actual).filter(|&type_| differ(type_, expected))?;
+        call.file.types.expression_type(call.site.statement, actual).filter(|&type_| types_differ(type_, expected))?;
     let is_storage = symbol.is_some_and(|symbol| is_only_passed(call, symbol));
     let is_data = |declaration: &Symbol| matches!(declaration.kind, SymbolKind::Variable | SymbolKind::Parameter(_));
     if as_name(actual).is_some() && symbol.is_some_and(|symbol| !is_data(symbol)) {
@@ -114,7 +122,7 @@ fn wrong_type(call: &ResolvedCall<'_, '_>, actual: &Expression, dummy: &Signatur
     let is_buffer =
         is_array && (is_storage || expected.category == TypeCategory::Character) || dummy.is_array && is_passed_on;
     let is_real_part = actual_type.category == TypeCategory::Complex
-        && !differ(ExpressionType { category: TypeCategory::Real, ..actual_type }, expected);
+        && !types_differ(ExpressionType { category: TypeCategory::Real, ..actual_type }, expected);
     let reason = if dummy.usage == DummyUsage::Unused {
         Some(CallReason::UnusedArgument)
     } else if is_reinterpreted && (dummy.is_array || is_passed_on) || is_buffer {
@@ -128,12 +136,12 @@ fn wrong_type(call: &ResolvedCall<'_, '_>, actual: &Expression, dummy: &Signatur
     {
         Some(CallReason::SameBits)
     } else {
-        tolerance(call, actual_type, expected)
+        tolerance_reason(call, actual_type, expected)
     };
     let message =
         format!("Argument '{}' of '{}' is {expected}, but the call passes {actual_type}", dummy.name, call.site.name);
     let mut finding = call.finding(&ARGUMENT_TYPE, actual.span, &format!("this is {actual_type}"), message);
-    reason.into_iter().for_each(|reason| finding.lower(reason));
+    reason.into_iter().for_each(|reason| finding.lower_severity(reason));
     Some(finding)
 }
 
@@ -147,22 +155,24 @@ fn is_only_passed(call: &ResolvedCall<'_, '_>, symbol: &Symbol) -> bool {
 }
 
 fn scalar_for_array(call: &ResolvedCall<'_, '_>, actual: &Expression, dummy: &SignatureDummy) -> Option<Finding> {
-    let passed_extent = || call.value(call.site.arguments.get(dummy.sized_by?)?.expression()?)?.as_constant();
+    let passed_extent =
+        || call.constant_value(call.site.arguments.get(dummy.extent_dummy?)?.expression()?)?.as_constant();
     let extent = dummy.extent.or_else(passed_extent).filter(|&extent| extent > 1)?;
     call.file
         .types
-        .of_expression(call.site.statement, actual)
+        .expression_type(call.site.statement, actual)
         .filter(|type_| type_.category != TypeCategory::Character)?;
     // Like an array element, these scalars may stand for the storage that follows them.
-    let is_alone =
-        |symbol: &Symbol| symbol.is_scalar_variable() && !(symbol.is_dummy || symbol.in_common || symbol.equivalenced);
+    let is_alone = |symbol: &Symbol| {
+        symbol.is_scalar_variable() && !(symbol.is_dummy || symbol.in_common || symbol.is_equivalenced)
+    };
     let is_scalar = matches!(actual.kind, ExpressionKind::Literal(_))
         || as_name(actual).is_some() && call.symbol(actual).is_some_and(is_alone);
     let message =
         || format!("Argument '{}' of '{}' has the extent {extent}, but gets a scalar", dummy.name, call.site.name);
     let mut finding = is_scalar.then(|| call.finding(&ARGUMENT_TYPE, actual.span, "this is a scalar", message()))?;
     if dummy.usage < DummyUsage::Always {
-        finding.lower(CallReason::Placeholder);
+        finding.lower_severity(CallReason::Placeholder);
     }
     Some(finding)
 }

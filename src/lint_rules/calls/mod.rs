@@ -68,8 +68,8 @@ impl Calls {
             types,
             externals,
             signatures: &self.signatures,
-            own: local_signatures,
-            opened: Default::default(),
+            own_signatures: local_signatures,
+            opened_files: Default::default(),
         };
         let (mut findings, mut swaps) = (Vec::new(), Vec::new());
         for procedure in context.procedures() {
@@ -79,7 +79,7 @@ impl Calls {
             if !procedure.repeats_primary() {
                 findings.extend(optional::wrong_guards(procedure));
                 let rules = [mismatch::finding, aliased::finding, optional::finding];
-                findings.extend(calls.iter().filter_map(|call| call.most_severe(&rules)));
+                findings.extend(calls.iter().filter_map(|call| call.most_severe_finding(&rules)));
             }
         }
         findings.extend(swapped::findings(&swaps));
@@ -101,12 +101,12 @@ impl ProgramFamily for Calls {
 
 impl Family for Calls {
     fn rules(&self) -> &'static [&'static Rule] {
-        rules::CHECKED
+        rules::CHECKED_RULES
     }
 
     fn check(&self, file: &FileContext<'_>) -> Vec<Finding> {
         let Some(cache) = &self.cache else { return self.findings(file) };
         let load = || cache.get_or_compute(file.view, &|| CallFindings(self.findings(file)));
-        const { Registry::new(&[rules::CHECKED]) }.deserialising(load).0
+        const { Registry::new(&[rules::CHECKED_RULES]) }.deserialise_with(load).0
     }
 }

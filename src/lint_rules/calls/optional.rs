@@ -28,7 +28,7 @@ use crate::context::ProcedureContext;
 const MAX_USES: usize = 200;
 /// The maximum number of statements in a branch that may test the wrong argument. A longer one implements a feature
 /// whose arguments are passed together.
-const MAX_BRANCH: usize = 2;
+const MAX_BRANCH_LENGTH: usize = 2;
 
 /// A use of an optional argument, with conditions that assume its absence.
 #[derive(Clone, PartialEq, Hash, Serialize, Deserialize)]
@@ -36,9 +36,9 @@ pub(super) struct OptionalUse {
     dummy: String,
     location: Location,
     /// The condition that the use is executed.
-    reached: Condition,
+    reach_condition: Condition,
     /// The condition that the procedure avoids the use other than by a STOP.
-    avoided: Condition,
+    avoid_condition: Condition,
     /// The variables of the conditions that stand for something that a call decides.
     inputs: Vec<CallInput>,
     /// Whether the procedure has a PRESENT test for the argument.
@@ -56,7 +56,7 @@ struct CallInput {
 /// Returns the finding on a call that omits an argument which the callee uses.
 pub(super) fn finding(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option<Finding> {
     let actuals = callee.optional_uses.first().and(call.site.interface).map(|_| call.actuals(callee))?;
-    let actual = |name: &str| callee.position(name).map(|position| actuals[position]);
+    let actual = |name: &str| callee.dummy_position(name).map(|position| actuals[position]);
     let mut solver = ConditionSolver::new(DecisionProcedure::Native, Default::default());
     let uses = callee.optional_uses.iter().filter(|usage| actual(&usage.dummy) == Some(None)).filter_map(|usage| {
         let passed_value = |variable| {
@@ -65,10 +65,10 @@ pub(super) fn finding(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option
             let may_be_absent = call
                 .symbol(actual)
                 .is_some_and(|symbol| symbol.is_optional || symbol.is_pointer || symbol.is_allocatable);
-            if *is_presence { (!may_be_absent).then(|| constant(1)) } else { call.value(actual) }
+            if *is_presence { (!may_be_absent).then(|| constant(1)) } else { call.constant_value(actual) }
         };
-        let is_certain = solver.is_impossible(&[usage.avoided.substitute(&passed_value)?]);
-        ((is_certain || !usage.is_tested) && solver.is_possible(&[usage.reached.substitute(&passed_value)?]))
+        let is_certain = solver.is_impossible(&[usage.avoid_condition.substitute(&passed_value)?]);
+        ((is_certain || !usage.is_tested) && solver.is_possible(&[usage.reach_condition.substitute(&passed_value)?]))
             .then_some((usage, is_certain))
     });
     let (OptionalUse { dummy, location, .. }, is_certain) = uses.min_by_key(|&(_, is_certain)| !is_certain)?;
@@ -76,7 +76,7 @@ pub(super) fn finding(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option
     let mut finding = call.finding(&ABSENT_OPTIONAL, call.site.span, &format!("called without '{dummy}'"), message);
     cite_callee(&mut finding, location.clone(), &format!("'{dummy}' is used"));
     if !is_certain {
-        finding.lower(CallReason::UndecidedCondition);
+        finding.lower_severity(CallReason::UndecidedCondition);
     }
     Some(finding)
 }
@@ -87,9 +87,9 @@ pub(super) fn unguarded_uses(procedure: ProcedureContext<'_, '_>) -> Vec<Optiona
     let candidates = body.uses.iter().filter(|&&(id, name)| !body.has_mistaken_guard(id, name));
     // In MERGE or a conditional expression, a test in the same statement selects the value.
     let untested = candidates.filter(|&&(id, name)| {
-        body.is_in_action(id, name) || body.tests.iter().all(|&(test_statement, _)| test_statement != id)
+        body.is_in_action(id, name) || body.presence_tests.iter().all(|&(test_statement, _)| test_statement != id)
     });
-    untested.filter_map(|&(id, name)| body.describe(id, name)).collect()
+    untested.filter_map(|&(id, name)| body.describe_use(id, name)).collect()
 }
 
 /// Returns the findings on PRESENT tests that do not protect a use.
@@ -97,7 +97,7 @@ pub(super) fn wrong_guards(procedure: ProcedureContext<'_, '_>) -> Vec<Finding> 
     let (body, tree) = (OptionalBody::new(procedure), procedure.file.tree());
     let locate = |span| Location::from_span(&tree.source.texts, span);
     let mut findings = Vec::from_iter(body.uses.iter().filter_map(|&(id, name)| {
-        let (tested_name, dummy) = (tree.names.text(body.wrong_guard(id, name)?), body.describe(id, name)?.dummy);
+        let (tested_name, dummy) = (tree.names.text(body.wrong_guard(id, name)?), body.describe_use(id, name)?.dummy);
         let fault = if tested_name == dummy {
             "in the expression that tests its presence".to_owned()
         } else {
@@ -106,10 +106,10 @@ pub(super) fn wrong_guards(procedure: ProcedureContext<'_, '_>) -> Vec<Finding> 
         let message = format!("The optional argument '{dummy}' is used {fault}");
         let mut finding = Finding::new(&ABSENT_OPTIONAL, locate(tree.statements[id].span), message);
         finding.blame(locate(name.span), "may be absent");
-        finding.help(format!("test 'present({dummy})' in an IF statement of its own"));
-        finding.concerns(&dummy);
+        finding.set_help(format!("test 'present({dummy})' in an IF statement of its own"));
+        finding.add_subject(&dummy);
         if !body.has_mistaken_guard(id, name) {
-            finding.lower(CallReason::PassedTogether);
+            finding.lower_severity(CallReason::PassedTogether);
         }
         Some(finding)
     }));
@@ -124,7 +124,7 @@ struct OptionalBody<'f, 't> {
     /// All references, in source order.
     references: Vec<(StatementId, Name)>,
     /// The arguments of PRESENT.
-    tests: Vec<(StatementId, Name)>,
+    presence_tests: Vec<(StatementId, Name)>,
     /// The references that need the argument, and are not in a branch that plainly tests it.
     uses: Vec<(StatementId, Identifier)>,
 }
@@ -132,7 +132,8 @@ struct OptionalBody<'f, 't> {
 impl<'f, 't> OptionalBody<'f, 't> {
     fn new(procedure: ProcedureContext<'f, 't>) -> Self {
         let (tree, resolved) = (procedure.file.tree(), procedure.file.names());
-        let mut body = OptionalBody { procedure, tree, references: Vec::new(), tests: Vec::new(), uses: Vec::new() };
+        let mut body =
+            OptionalBody { procedure, tree, references: Vec::new(), presence_tests: Vec::new(), uses: Vec::new() };
         let is_optional =
             |id, name| resolved.symbol_at(id, name).is_some_and(|symbol| resolved.symbol(symbol).is_optional);
         let mut dummies = tree.subprogram(procedure.id).into_iter().flat_map(|subprogram| &subprogram.dummies);
@@ -144,7 +145,7 @@ impl<'f, 't> OptionalBody<'f, 't> {
         for &id in procedure.statements().iter().filter(|&&id| !matches!(tree.statements[id].kind, declarative!())) {
             let mut references = Vec::new();
             walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, _| {
-                body.tests.extend(body.tested(reference).map(|name| (id, name)));
+                body.presence_tests.extend(body.tested_argument(reference).map(|name| (id, name)));
                 references.push(reference);
                 let name = reference.parts[0].name;
                 if !is_optional(id, name.name) {
@@ -152,7 +153,9 @@ impl<'f, 't> OptionalBody<'f, 't> {
                 }
                 body.references.push((id, name.name));
                 if !(limits::exceeds!(body.uses.len(), MAX_USES)
-                    || body.branches(id, name).any(|(condition, ..)| body.requires(condition, name.name))
+                    || body
+                        .enclosing_branches(id, name)
+                        .any(|(condition, ..)| body.requires_presence(condition, name.name))
                     || reference.as_name().is_some()
                         && references.iter().any(|call| body.may_omit(id, call, reference)))
                 {
@@ -164,15 +167,15 @@ impl<'f, 't> OptionalBody<'f, 't> {
     }
 
     /// Returns the argument of a reference to PRESENT.
-    fn tested(&self, reference: &Reference) -> Option<Name> {
+    fn tested_argument(&self, reference: &Reference) -> Option<Name> {
         let argument = reference.arguments().next()?.expression()?;
         as_name(argument).filter(|_| self.tree.names.text(reference.parts[0].name.name) == "present")
     }
 
     /// Tests whether a condition is `present(name)`, or a conjunction with that operand.
-    fn requires(&self, condition: &Expression, name: Name) -> bool {
-        as_reference(condition).and_then(|reference| self.tested(reference)) == Some(name)
-            || operands(condition, BinaryOperator::And).any(|operand| self.requires(operand, name))
+    fn requires_presence(&self, condition: &Expression, name: Name) -> bool {
+        as_reference(condition).and_then(|reference| self.tested_argument(reference)) == Some(name)
+            || operands(condition, BinaryOperator::And).any(|operand| self.requires_presence(operand, name))
     }
 
     /// Tests whether `call` passes `actual` to a dummy argument that may be optional.
@@ -185,7 +188,7 @@ impl<'f, 't> OptionalBody<'f, 't> {
         let Some((position, argument)) = matching_argument else { return false };
         let Some(symbol) = resolved.symbol_at(id, callee).map(|symbol| resolved.symbol(symbol)) else { return true };
         if let (SymbolKind::Intrinsic, Some(row)) = (&symbol.kind, intrinsics::procedure(names.text(callee))) {
-            let dummy = argument.dummy(position, row.arguments.iter().map(|dummy| dummy.name), names);
+            let dummy = argument.dummy_index(position, row.arguments.iter().map(|dummy| dummy.name), names);
             return matches!(row.name, "present" | "merge")
                 || dummy
                     .and_then(|index| row.arguments.get(index))
@@ -199,11 +202,11 @@ impl<'f, 't> OptionalBody<'f, 't> {
                 .and_then(|callee_symbol| self.procedure.file.accesses().procedures.location(callee_symbol));
             let is_read = |access: &DataAccess| access.callee_read.is_some() && access.subscripts.is_empty();
             let is_actual = |access: &&DataAccess| access.span.start == actual.parts[0].name.span.start;
-            location.is_some_and(|location| location.own_unit().is_some())
-                && self.procedure.accesses().within(id..=id).iter().filter(is_actual).any(is_read)
+            location.is_some_and(|location| location.unit_in_this_file().is_some())
+                && self.procedure.accesses().accesses_in(id..=id).iter().filter(is_actual).any(is_read)
         };
         (symbol.shape.is_none() || call.parts.len() > 1)
-            && dummy.is_none_or(|dummy| dummy.properties.optional && !is_needed())
+            && dummy.is_none_or(|dummy| dummy.attributes.optional && !is_needed())
     }
 
     fn is_in_action(&self, id: StatementId, name: Identifier) -> bool {
@@ -211,7 +214,7 @@ impl<'f, 't> OptionalBody<'f, 't> {
     }
 
     /// Returns the condition, the header and the last statement of each IF branch around a use, innermost first.
-    fn branches(
+    fn enclosing_branches(
         &self,
         id: StatementId,
         name: Identifier,
@@ -236,40 +239,44 @@ impl<'f, 't> OptionalBody<'f, 't> {
     fn wrong_guard(&self, id: StatementId, name: Identifier) -> Option<Name> {
         let excludes = |operand: &Expression| {
             let kind = &unparenthesised(operand).kind;
-            matches!(kind, ExpressionKind::Unary(UnaryOperator::Not, negated_operand) if self.requires(negated_operand, name.name))
+            matches!(kind, ExpressionKind::Unary(UnaryOperator::Not, negated_operand) if self.requires_presence(negated_operand, name.name))
         };
         let mut is_beside_test = false;
         walk_expressions(&self.tree.names, &self.tree.statements[id].kind, &mut |expression| {
             is_beside_test |= expression.span.encloses(name.span)
-                && (self.requires(expression, name.name) || operands(expression, BinaryOperator::Or).any(excludes));
+                && (self.requires_presence(expression, name.name)
+                    || operands(expression, BinaryOperator::Or).any(excludes));
         });
         if is_beside_test {
             return Some(name.name);
         }
-        let (condition, header, last) = self.branches(id, name).next()?;
+        let (condition, header, last) = self.enclosing_branches(id, name).next()?;
         let other_references = self.references.iter().filter(|(statement, referenced_name)| {
             (header..=last).contains(statement) && *referenced_name != name.name
         });
-        self.tested(as_reference(condition)?).filter(|_| last <= header + MAX_BRANCH && other_references.count() == 1)
+        self.tested_argument(as_reference(condition)?)
+            .filter(|_| last <= header + MAX_BRANCH_LENGTH && other_references.count() == 1)
     }
 
     /// Tests whether the wrong guard of a use is evidently a slip: it is in the same expression, or repeats a test.
     fn has_mistaken_guard(&self, id: StatementId, name: Identifier) -> bool {
         let is_repeated =
-            |tested_name| self.tests.iter().filter(|&&(_, other_name)| other_name == tested_name).count() > 1;
+            |tested_name| self.presence_tests.iter().filter(|&&(_, other_name)| other_name == tested_name).count() > 1;
         self.wrong_guard(id, name).is_some_and(|tested_name| tested_name == name.name || is_repeated(tested_name))
     }
 
     /// Returns the conditions of a use, unless the argument is or may be known to be present there.
-    fn describe(&self, id: StatementId, name: Identifier) -> Option<OptionalUse> {
+    fn describe_use(&self, id: StatementId, name: Identifier) -> Option<OptionalUse> {
         let (tree, file, unit) = (self.tree, self.procedure.file, self.procedure.accesses());
         let is_certain = |access: &&DataAccess| {
             !access.is_whole || !matches!(access.kind, AccessKind::MayRead | AccessKind::MayWrite)
         };
         let access =
-            unit.within(id..=id).iter().filter(is_certain).find(|access| access.span.start == name.span.start)?;
+            unit.accesses_in(id..=id).iter().filter(is_certain).find(|access| access.span.start == name.span.start)?;
         let tests = Vec::from_iter(
-            self.tests.iter().filter_map(|&(statement, tested_name)| (tested_name == name.name).then_some(statement)),
+            self.presence_tests
+                .iter()
+                .filter_map(|&(statement, tested_name)| (tested_name == name.name).then_some(statement)),
         );
         let is_asserted =
             tests.iter().any(|&test| test < id && matches!(tree.statements[test].kind, StatementKind::Call { .. }));
@@ -280,7 +287,7 @@ impl<'f, 't> OptionalBody<'f, 't> {
             return None;
         }
         let input = |variable| {
-            let value = unit.value(variable);
+            let value = unit.value_info(variable);
             let [key] = value.operands.as_slice() else { return None };
             let name = tree.names.text(file.names().symbol(key.symbol).name);
             let is_presence = value.text == format!("present({name})");
@@ -295,18 +302,21 @@ impl<'f, 't> OptionalBody<'f, 't> {
         };
         // A branch that reacts to the absence with a call or a message may end the program.
         let may_stop = unit.possible_stops.iter().filter_map(|(statement, guard)| (*statement < id).then_some(guard));
-        let handlers = may_stop.filter(|guard| guard.any_place(&mut |variable| absent(variable).is_some()));
-        let path_condition =
-            Condition::all(handlers.map(Condition::not).chain([unit.domain(access)])).substitute(&absent)?;
+        let handlers = may_stop.filter(|guard| guard.any_variable(&mut |variable| absent(variable).is_some()));
+        let path_condition = Condition::all(handlers.map(Condition::not).chain([unit.execution_condition(access)]))
+            .substitute(&absent)?;
         if path_condition == Condition::False {
             return None;
         }
         let earlier = self.procedure.statements().iter().take_while(|&&statement| statement < id);
-        let stops = earlier
-            .filter(|&&statement| matches!(tree.statements[statement].kind.executed(), StatementKind::Stop { .. }));
+        let stops = earlier.filter(|&&statement| {
+            matches!(tree.statements[statement].kind.executed_statement(), StatementKind::Stop { .. })
+        });
         let survived = stops.filter_map(|&stop| Some(unit.points(stop).last()?.guard.not()));
         // A caller that omits an array often passes zero as its length.
-        let bounds = unit.chain(access.innermost).map(|loop_id| unit.loops[loop_id].counter.as_ref()?.bounds());
+        let bounds = unit
+            .loop_and_ancestors(access.innermost_loop)
+            .map(|loop_id| unit.loops[loop_id].counter.as_ref()?.bounds());
         let is_empty =
             bounds.map(|range| range.and_then(|(low, high)| Condition::less(high, low)).unwrap_or(Condition::True));
         let is_skipped = if access.is_masked && !access.is_whole { Condition::True } else { access.guard.not() };
@@ -315,9 +325,16 @@ impl<'f, 't> OptionalBody<'f, 't> {
         let mut inputs = Vec::new();
         [&path_condition, &avoided]
             .iter()
-            .for_each(|condition| condition.each_place(|variable| inputs.extend(input(variable))));
+            .for_each(|condition| condition.for_each_variable(|variable| inputs.extend(input(variable))));
         let location = Location::from_span(&tree.source.texts, name.span);
-        Some(OptionalUse { dummy, location, reached: path_condition, avoided, inputs, is_tested: !tests.is_empty() })
+        Some(OptionalUse {
+            dummy,
+            location,
+            reach_condition: path_condition,
+            avoid_condition: avoided,
+            inputs,
+            is_tested: !tests.is_empty(),
+        })
     }
 }
 

@@ -6,7 +6,7 @@ use crate::formats::FORMAT_MISMATCH;
 use crate::loops::SWAPPED_ARGUMENTS;
 
 /// The rules that this family checks.
-pub(super) const CHECKED: &[&Rule] =
+pub(super) const CHECKED_RULES: &[&Rule] =
     &[&SWAPPED_ARGUMENTS, &ARGUMENT_COUNT, &ARGUMENT_TYPE, &ALIASED_ARGUMENTS, &ABSENT_OPTIONAL];
 
 /// All C rules, ordered by code.

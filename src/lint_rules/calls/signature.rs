@@ -41,7 +41,7 @@ pub(crate) struct SignatureDummy {
     /// The first extent, if it is constant.
     pub(super) extent: Option<i64>,
     /// The position of the dummy argument that is the first extent.
-    pub(super) sized_by: Option<usize>,
+    pub(super) extent_dummy: Option<usize>,
 }
 
 /// A procedure or an ENTRY in one preprocessor configuration.
@@ -51,7 +51,7 @@ pub(crate) struct Signature {
     pub(super) file: PathBuf,
     pub(super) is_beside_program: bool,
     /// Whether the procedure has BIND(C), so that a call without an interface is linked to another one.
-    pub(super) is_bound: bool,
+    pub(super) has_bind_c: bool,
     pub(super) module: Option<String>,
     pub(super) name: String,
     pub(super) is_function: bool,
@@ -61,19 +61,19 @@ pub(crate) struct Signature {
 
 impl Signature {
     /// Returns the signature of a procedure, followed by those of its ENTRY statements.
-    pub(super) fn of_procedure(procedure: ProcedureContext<'_, '_>, types: &FileTypes<'_>) -> Vec<Self> {
+    pub(super) fn for_procedure(procedure: ProcedureContext<'_, '_>, types: &FileTypes<'_>) -> Vec<Self> {
         let (tree, resolved) = (procedure.file.tree(), procedure.file.names());
         let (unit, text) = (&tree.units[procedure.id], |name| tree.names.text(name).to_owned());
         let new = |name: Name, dummies: &[DummyArgument], suffix: &Suffix, optional_uses| Signature {
             dummies: describe_dummies(procedure, types, dummies),
             file: procedure.file.view.path().to_path_buf(),
             is_beside_program: tree.has_main_program(),
-            is_bound: suffix.bind.is_some(),
+            has_bind_c: suffix.bind.is_some(),
             module: unit.parent.and_then(|host| tree.module_name(host)).map(text),
             name: text(name),
             is_function: unit.kind == UnitKind::Function,
             result: (resolved.symbol_at(unit.last, suffix.result.map_or(name, |result| result.name)))
-                .and_then(|result| types.of_symbol(resolved.symbol(result))),
+                .and_then(|result| types.symbol_type(resolved.symbol(result))),
             optional_uses,
         };
         let entries = procedure.statements().iter().filter_map(|&id| {
@@ -90,7 +90,7 @@ impl Signature {
     }
 
     /// Returns the position of a dummy argument.
-    pub(super) fn position(&self, name: &str) -> Option<usize> {
+    pub(super) fn dummy_position(&self, name: &str) -> Option<usize> {
         self.dummies.iter().position(|dummy| dummy.name == name)
     }
 }
@@ -108,7 +108,7 @@ fn describe_dummies(
         let Some(symbol) = resolved.symbol_at(unit.last, name.name).map(|id| resolved.symbol(id)) else { continue };
         positions.insert(name.name, position);
         dummy.name = tree.names.text(name.name).to_owned();
-        dummy.type_ = types.of_symbol(symbol).filter(|_| matches!(symbol.kind, SymbolKind::Variable));
+        dummy.type_ = types.symbol_type(symbol).filter(|_| matches!(symbol.kind, SymbolKind::Variable));
         dummy.is_array = symbol.shape.is_some();
         let bounds = symbol.shape.as_ref().and_then(|shape| shape.bounds.first());
         dummy.extent = bounds
@@ -126,7 +126,7 @@ fn describe_dummies(
             else {
                 return;
             };
-            dummy.is_assigned |= access.is_of_variable();
+            dummy.is_assigned |= access.requires_variable();
             let is_in_action = kind.action().is_some_and(|action| action.span.encloses(reference.parts[0].name.span));
             let direct = if is_in_branch || is_in_action { DummyUsage::InBranch } else { DummyUsage::Always };
             dummy.usage = dummy.usage.max(if access == Access::Argument { DummyUsage::PassedOn } else { direct });
@@ -135,7 +135,7 @@ fn describe_dummies(
             if let Some(&position) = positions.get(&entity.name.name).filter(|_| tree.unit_of[id] == Some(procedure.id))
                 && let Some(DimensionSpec::Explicit(None, extent)) = shape.dimensions.first()
             {
-                dummies[position].sized_by = as_name(extent).and_then(|name| positions.get(&name).copied());
+                dummies[position].extent_dummy = as_name(extent).and_then(|name| positions.get(&name).copied());
             }
         }
     }
@@ -151,7 +151,7 @@ impl FileSignatures {
     pub(super) fn collect(view: &FileView<'_>) -> Self {
         let file = &FileContext::new(view);
         let (types, public) = (FileTypes::new(file), file.accesses().procedures.public_procedures().into_iter());
-        Self(public.flat_map(|(id, ..)| Signature::of_procedure(ProcedureContext { file, id }, &types)).collect())
+        Self(public.flat_map(|(id, ..)| Signature::for_procedure(ProcedureContext { file, id }, &types)).collect())
     }
 }
 
@@ -193,7 +193,7 @@ impl ProgramSignatures {
     }
 
     /// Returns the signatures of the procedures with a name in a module, or of the external ones.
-    pub(super) fn named(&self, module: Option<&str>, name: &str) -> Vec<&Signature> {
+    pub(super) fn lookup(&self, module: Option<&str>, name: &str) -> Vec<&Signature> {
         FactKey::new(FactKind::Procedure, name).record();
         self.by_name.get(name).into_iter().flatten().filter(|signature| signature.module.as_deref() == module).collect()
     }

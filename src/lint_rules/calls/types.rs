@@ -13,7 +13,7 @@ pub(super) struct FileTypes<'t> {
     tree: &'t Tree,
     resolved: &'t Resolved,
     /// The meaning of a missing kind, which is unknown if the file has an unknown kind or lacks an include file.
-    unstated: TypeKind,
+    unstated_kind: TypeKind,
     /// Whether the IMPLICIT statements may be in a missing include file.
     is_incomplete: bool,
 }
@@ -24,7 +24,7 @@ impl<'t> FileTypes<'t> {
         let has_unknown = tree.statements.iter_enumerated().any(|(id, statement)| {
             let is_unknown = |spec: &TypeSpec| {
                 matches!(&spec.kind, TypeSpecKind::Intrinsic { kind: Some(KindSelector::Kind(kind)), .. }
-                    if resolved.constant(tree, id, kind).is_none())
+                    if resolved.integer_constant(tree, id, kind).is_none())
             };
             let kind = &statement.kind;
             matches!(kind, StatementKind::TypeDeclaration(declaration) if is_unknown(&declaration.type_spec))
@@ -35,25 +35,25 @@ impl<'t> FileTypes<'t> {
         let is_incomplete =
             lacks_text && !tree.statements.iter().any(|statement| matches!(statement.kind, StatementKind::Implicit(_)));
         let unstated = if has_unknown || lacks_text { TypeKind::Unknown } else { TypeKind::Default };
-        FileTypes { tree, resolved, unstated, is_incomplete }
+        FileTypes { tree, resolved, unstated_kind: unstated, is_incomplete }
     }
 
     /// Returns the type of a variable or of the result of a function.
-    pub(super) fn of_symbol(&self, symbol: &Symbol) -> Option<ExpressionType> {
+    pub(super) fn symbol_type(&self, symbol: &Symbol) -> Option<ExpressionType> {
         let mut type_ = symbol.type_.filter(|_| !self.is_incomplete && !symbol.is_doubtful)?.intrinsic()?;
         if type_.kind == TypeKind::Unknown || type_.category == TypeCategory::Character {
-            type_.kind = if symbol.use_associated { TypeKind::Unknown } else { self.unstated };
+            type_.kind = if symbol.use_associated { TypeKind::Unknown } else { self.unstated_kind };
         }
         Some(type_)
     }
 
     /// Returns the type of an expression in a statement.
-    pub(super) fn of_expression(&self, statement: StatementId, value: &Expression) -> Option<ExpressionType> {
+    pub(super) fn expression_type(&self, statement: StatementId, value: &Expression) -> Option<ExpressionType> {
         let context = ExpressionContext { tree: self.tree, resolved: self.resolved, statement };
         context.type_assuming(value, &|reference| {
             let declared = context.declared_type(reference)?;
             let [part] = reference.parts.as_slice() else { return declared.intrinsic() };
-            self.of_symbol(self.resolved.symbol(self.resolved.symbol_at(statement, part.name.name)?))
+            self.symbol_type(self.resolved.symbol(self.resolved.symbol_at(statement, part.name.name)?))
         })
     }
 }

@@ -28,47 +28,47 @@ const LOG_WORDS: &[&str] = &["err", "log", "debug"];
 /// The beginnings or ends of words that mark output as a diagnostic, in its text or in a condition around it.
 const DIAGNOSTIC_WORDS: &[&str] = &["debug", "dbg", "verbos", "warn"];
 /// The maximum number of statements in a branch that only reports an error.
-const MAX_REPORT: usize = 8;
+const MAX_ERROR_BRANCH_LENGTH: usize = 8;
 
 /// The trace of one wrong value. Each step returns the greatest [`Harmless`] reason that the uses of the value need, or
 /// `None` if a result may depend on the value.
 pub(super) struct ValueTrace<'a, 't> {
     file: &'a FileAccesses<'t>,
     tree: &'t Tree,
-    id: UnitId,
+    unit_id: UnitId,
     is_infeasible: &'a dyn Fn(&FaultSite) -> bool,
     /// The assignments that have been followed.
-    traced: Vec<StatementId>,
+    traced_assignments: Vec<StatementId>,
 }
 
 impl<'a, 't> ValueTrace<'a, 't> {
     pub(super) fn new(file: &'a FileAccesses<'t>, id: UnitId, is_infeasible: &'a dyn Fn(&FaultSite) -> bool) -> Self {
-        ValueTrace { file, tree: file.procedures.tree, id, is_infeasible, traced: Vec::new() }
+        ValueTrace { file, tree: file.procedures.tree, unit_id: id, is_infeasible, traced_assignments: Vec::new() }
     }
 
     /// Traces the values of some wrong expressions.
-    pub(super) fn of_values(&mut self, sites: &[FaultSite]) -> Option<Harmless> {
+    pub(super) fn trace_values(&mut self, sites: &[FaultSite]) -> Option<Harmless> {
         let is_infeasible = self.is_infeasible;
         let mut feasible = sites.iter().filter(|site| !is_infeasible(site));
-        feasible.try_fold(Harmless::InfeasiblePath, |reason, site| Some(reason.max(self.of_operand(site)?)))
+        feasible.try_fold(Harmless::InfeasiblePath, |reason, site| Some(reason.max(self.trace_operand(site)?)))
     }
 
     /// Traces a variable whose reads yield wrong values, or whose writes leave a wrong value for all its reads.
-    pub(super) fn of_variable(&mut self, faulty: &[&DataAccess]) -> Option<Harmless> {
+    pub(super) fn trace_variable(&mut self, faulty: &[&DataAccess]) -> Option<Harmless> {
         let first = faulty.first()?;
-        if faulty.iter().all(|access| (self.is_infeasible)(&FaultSite::of_access(self.tree, access))) {
+        if faulty.iter().all(|access| (self.is_infeasible)(&FaultSite::from_access(self.tree, access))) {
             Some(Harmless::InfeasiblePath)
         } else if first.kind.may_read() {
-            self.of_reads(faulty)
-        } else if self.file.is_confined(self.id, first.variable.symbol) {
-            self.of_reads(&self.accesses_of(first.variable.symbol))
+            self.trace_reads(faulty)
+        } else if self.file.is_confined(self.unit_id, first.variable.symbol) {
+            self.trace_reads(&self.accesses_of(first.variable.symbol))
         } else {
             None
         }
     }
 
     fn unit(&self) -> &'a UnitAccesses {
-        self.file.unit(self.id)
+        self.file.unit(self.unit_id)
     }
 
     fn accesses_of(&self, symbol: SymbolId) -> Vec<&'a DataAccess> {
@@ -76,26 +76,28 @@ impl<'a, 't> ValueTrace<'a, 't> {
     }
 
     /// Traces the values of the reads among some accesses.
-    fn of_reads(&mut self, accesses: &[&DataAccess]) -> Option<Harmless> {
+    fn trace_reads(&mut self, accesses: &[&DataAccess]) -> Option<Harmless> {
         let mut reason = Harmless::NoEffect;
         for read in accesses.iter().filter(|access| access.kind.may_read()) {
-            let site = FaultSite::of_access(self.tree, read);
+            let site = FaultSite::from_access(self.tree, read);
             if !(self.is_infeasible)(&site) {
                 if read.is_by_callee || self.unit().is_subscript(read) {
                     return None;
                 }
-                reason = reason.max(self.of_operand(&site)?);
+                reason = reason.max(self.trace_operand(&site)?);
             }
         }
         Some(reason)
     }
 
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other statement may use the value")]
-    fn of_operand(&mut self, site: &FaultSite) -> Option<Harmless> {
+    fn trace_operand(&mut self, site: &FaultSite) -> Option<Harmless> {
         let (tree, id) = (self.tree, site.statement);
-        let has_site = |expression: &Expression| site.is_within(tree, expression.span) && !self.calls(site, expression);
-        let is_message = match tree.statements[id].kind.executed() {
-            StatementKind::Assignment { value, .. } if has_site(value) => return self.of_assignment(id),
+        let has_site = |expression: &Expression| {
+            site.is_within(tree, expression.span) && !self.passes_to_function(site, expression)
+        };
+        let is_message = match tree.statements[id].kind.executed_statement() {
+            StatementKind::Assignment { value, .. } if has_site(value) => return self.trace_assignment(id),
             StatementKind::InputOutput(output) => output.items.iter().any(has_site) && self.is_message(id, output),
             StatementKind::Call { procedure } => {
                 let mut arguments = procedure.arguments().filter_map(|argument| argument.expression());
@@ -107,7 +109,7 @@ impl<'a, 't> ValueTrace<'a, 't> {
     }
 
     /// Tests whether an expression passes a site to a function that is not intrinsic.
-    fn calls(&self, site: &FaultSite, expression: &Expression) -> bool {
+    fn passes_to_function(&self, site: &FaultSite, expression: &Expression) -> bool {
         let mut is_passed = false;
         walk_subexpressions(expression, &mut |inner| {
             if let ExpressionKind::Reference(reference) = &inner.kind {
@@ -119,36 +121,38 @@ impl<'a, 't> ValueTrace<'a, 't> {
     }
 
     /// Traces the value that an assignment stores.
-    fn of_assignment(&mut self, id: StatementId) -> Option<Harmless> {
-        if self.traced.contains(&id) {
+    fn trace_assignment(&mut self, id: StatementId) -> Option<Harmless> {
+        if self.traced_assignments.contains(&id) {
             return Some(Harmless::NoEffect);
         }
-        self.traced.push(id);
-        if limits::exceeds!(self.traced.len(), MAX_TRACED) {
+        self.traced_assignments.push(id);
+        if limits::exceeds!(self.traced_assignments.len(), MAX_TRACED) {
             return None;
         }
         let unit = self.unit();
-        let store = unit.within(id..=id).last().filter(|access| access.kind == AccessKind::Write)?;
+        let store = unit.accesses_in(id..=id).last().filter(|access| access.kind == AccessKind::Write)?;
         let (symbol, accesses) = (store.variable.symbol, self.accesses_of(store.variable.symbol));
         let (variable, is_confined) =
-            (self.file.procedures.resolved.symbol(symbol), self.file.is_confined(self.id, symbol));
+            (self.file.procedures.resolved.symbol(symbol), self.file.is_confined(self.unit_id, symbol));
         if variable.is_allocatable && store.is_whole {
             // The value may determine the size or the length.
             return None;
         }
         let later_accesses = &accesses[accesses.partition_point(|access| access.statement <= id)..];
         let replaces = |next: &&DataAccess| {
-            overwrites(next) && next.innermost == store.innermost && store.guard.evidently_implies(&next.guard)
+            overwrites(next)
+                && next.innermost_loop == store.innermost_loop
+                && store.guard.evidently_implies(&next.guard)
         };
-        let has_alias = variable.is_pointer || variable.is_target || variable.equivalenced;
+        let has_alias = variable.is_pointer || variable.is_target || variable.is_equivalenced;
         if let Some(end) = later_accesses.iter().position(replaces)
             && (is_confined || !has_alias && !self.has_call(id, later_accesses[end].statement))
-            && !self.file.has_unlisted_use(self.id, symbol, [id, later_accesses[end].statement])
+            && !self.file.has_unlisted_use(self.unit_id, symbol, [id, later_accesses[end].statement])
         {
-            return self.of_reads(&later_accesses[..end]);
+            return self.trace_reads(&later_accesses[..end]);
         }
-        let is_repeated = store.innermost.is_some() || unit.cycle_around(id).is_some() || variable.is_saved;
-        if is_confined { self.of_reads(if is_repeated { &accesses } else { later_accesses }) } else { None }
+        let is_repeated = store.innermost_loop.is_some() || unit.cycle_around(id).is_some() || variable.is_saved;
+        if is_confined { self.trace_reads(if is_repeated { &accesses } else { later_accesses }) } else { None }
     }
 
     /// Tests whether a statement from `first` to `last` may call a procedure.
@@ -156,7 +160,7 @@ impl<'a, 't> ValueTrace<'a, 't> {
         let (tree, resolved) = (self.tree, self.file.procedures.resolved);
         (first.raw()..=last.raw()).map(StatementId::from_raw).any(|id| {
             let kind = &tree.statements[id].kind;
-            let mut has_call = matches!(kind.executed(), StatementKind::Call { .. });
+            let mut has_call = matches!(kind.executed_statement(), StatementKind::Call { .. });
             walk_references(&tree.names, kind, &mut |reference, _| {
                 has_call |= resolved.classify(tree, id, reference).iter().any(may_be_call);
             });
@@ -184,7 +188,7 @@ impl<'a, 't> ValueTrace<'a, 't> {
         };
         let is_log = |unit: &Expression| {
             as_name(unit).is_some_and(|name| has_word(tree.names.text(name), LOG_WORDS) && !is_string(name))
-                || resolved.constant(tree, id, unit) == Some(ERROR_UNIT)
+                || resolved.integer_constant(tree, id, unit) == Some(ERROR_UNIT)
         };
         let (is_logged, format) = match output.operation {
             IoOperation::Print => (false, control(0, "fmt")),
@@ -197,9 +201,9 @@ impl<'a, 't> ValueTrace<'a, 't> {
         let guard = unit.points(id).last().map_or(&Condition::True, |point| &point.guard);
         let is_switch = |test: &Condition| {
             !matches!(test, Condition::Logical(_, false))
-                && test.any_place(&mut |variable| has_word(&unit.value(variable).text, DIAGNOSTIC_WORDS))
+                && test.any_variable(&mut |variable| has_word(&unit.value_info(variable).text, DIAGNOSTIC_WORDS))
         };
-        let may_be_skipped = *guard != Condition::True || tree.units[self.id].kind != UnitKind::MainProgram;
+        let may_be_skipped = *guard != Condition::True || tree.units[self.unit_id].kind != UnitKind::MainProgram;
         is_logged && !texts.is_empty()
             || has_word(&text, DIAGNOSTIC_WORDS)
             || guard.conjuncts().iter().any(is_switch)
@@ -209,14 +213,14 @@ impl<'a, 't> ValueTrace<'a, 't> {
 
     /// Tests whether a statement is in a short branch that begins with an error message, or that stops the program.
     fn is_in_error_branch(&self, id: StatementId) -> bool {
-        let (tree, statements) = (self.tree, self.file.procedures.statements(self.id));
+        let (tree, statements) = (self.tree, self.file.procedures.statements(self.unit_id));
         let Some(construct) = tree.construct_of[id].map(|construct| &tree.constructs[construct]) else { return false };
         let ends = [construct.branch_header(id).unwrap_or(id) + 1, construct.branch_end(id)];
         let [start, end] = ends.map(|end| statements.partition_point(|&statement| statement < end));
         let Some(branch @ &[.., last]) = statements.get(start..end) else { return false };
         let stops = ends_program(tree, self.file.procedures.resolved, last, &tree.statements[last].kind);
         matches!(construct.kind, ConstructKind::If | ConstructKind::SelectCase)
-            && branch.len() <= MAX_REPORT
+            && branch.len() <= MAX_ERROR_BRANCH_LENGTH
             && (reports_error(&opening_message(tree, branch))
                 || stops && StopReport::new(tree, statements, last).may_be_failure())
     }
@@ -224,8 +228,10 @@ impl<'a, 't> ValueTrace<'a, 't> {
     /// Returns the text of a format that is a character literal or the label of a FORMAT statement.
     fn format_text(&self, id: StatementId, format: &Expression) -> Option<String> {
         let (tree, procedures) = (self.tree, &self.file.procedures);
-        let Some(label) = procedures.resolved.constant(tree, id, format) else { return literal_text(tree, format) };
-        let mut statements = procedures.statements(self.id).iter().map(|&statement| &tree.statements[statement]);
+        let Some(label) = procedures.resolved.integer_constant(tree, id, format) else {
+            return literal_text(tree, format);
+        };
+        let mut statements = procedures.statements(self.unit_id).iter().map(|&statement| &tree.statements[statement]);
         let labelled = statements.find(|statement| statement.label.map(i64::from) == Some(label))?;
         if let StatementKind::Format(text) = labelled.kind { Some(tree.names.text(text).to_owned()) } else { None }
     }

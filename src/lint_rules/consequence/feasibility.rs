@@ -7,12 +7,12 @@
 use std::cell::OnceCell;
 
 use camfort_math::symbolic::{
-    Condition, SymbolicVariable, Term, constant, difference, place_term, places_of, substitute,
+    Condition, SymbolicVariable, Term, collect_variables, constant, difference, substitute, variable_term,
 };
 use camfort_project::program::InitialValues;
 use camfort_project::workspace::Project;
 use camfort_semantics::names::{SymbolId, SymbolKind};
-use camfort_semantics::procedures::{HiddenText, lacks_code};
+use camfort_semantics::procedures::{HiddenText, may_lack_code};
 use camfort_semantics::values::accesses::{AccessLoopId, DataAccess, FileAccesses, UnitAccesses, ValueOrigin};
 use camfort_solve::DecisionProcedure;
 use camfort_solve::conditions::ConditionSolver;
@@ -30,28 +30,28 @@ const MAX_ASSIGNMENTS: u32 = 16;
 pub(super) struct Feasibility<'a, 't> {
     project: &'a Project,
     file: &'a FileAccesses<'t>,
-    initial: OnceCell<InitialValues<'t>>,
+    initial_values: OnceCell<InitialValues<'t>>,
     /// The paths of each unit, or `None` if the real build may have other paths.
-    units: IndexVec<UnitId, OnceCell<Option<UnitPaths>>>,
+    unit_paths: IndexVec<UnitId, OnceCell<Option<UnitPaths>>>,
 }
 
 /// The path conditions of a unit, and the values of its integer assignments in the same symbolic variables.
 struct UnitPaths {
-    id: UnitId,
+    unit_id: UnitId,
     unit: UnitAccesses,
-    assigned: FxHashMap<StatementId, Term>,
+    assigned_values: FxHashMap<StatementId, Term>,
 }
 
 impl<'a, 't> Feasibility<'a, 't> {
     pub(super) fn new(project: &'a Project, file: &'a FileAccesses<'t>) -> Self {
         let units = file.procedures.tree.units.iter().map(|_| OnceCell::new()).collect();
-        Feasibility { project, file, initial: OnceCell::new(), units }
+        Feasibility { project, file, initial_values: OnceCell::new(), unit_paths: units }
     }
 
     /// Tests whether it is certain that no execution reaches a site.
     pub(super) fn rules_out(&self, site: &FaultSite) -> bool {
         let (tree, id) = (self.file.procedures.tree, site.statement);
-        let paths = tree.unit_of[id].and_then(|unit| self.units[unit].get_or_init(|| self.paths(unit)).as_ref());
+        let paths = tree.unit_of[id].and_then(|unit| self.unit_paths[unit].get_or_init(|| self.paths(unit)).as_ref());
         let Some(paths) = paths else { return false };
         // Control comes to ELSE IF and CASE from the start of the construct, and not from the preceding statement.
         let headers = tree.construct_of[id].map(|construct| &tree.constructs[construct].headers);
@@ -59,9 +59,9 @@ impl<'a, 't> Feasibility<'a, 't> {
             paths.unit.points(headers.filter(|headers| headers.contains(&id)).map_or(id, |headers| headers[0]));
         let is_in_action = tree.statements[id].kind.action().is_some_and(|action| site.is_within(tree, action.span));
         let Some(point) = (if is_in_action { points.last() } else { points.first() }) else { return false };
-        let ranges = paths.ranges(point.innermost);
+        let ranges = paths.loop_ranges(point.innermost_loop);
         let path_condition = Condition::all([point.guard.clone(), ranges.clone()]);
-        let values = self.values_in(paths, &path_condition, &mut 0);
+        let values = self.value_facts(paths, &path_condition, &mut 0);
         let mut solver = ConditionSolver::new(DecisionProcedure::Native, Default::default());
         solver.is_impossible(&[path_condition, values]) || solver.is_impossible(&[ranges, paths.valid_extents(id)])
     }
@@ -74,12 +74,12 @@ impl<'a, 't> Feasibility<'a, 't> {
             let statement = &tree.statements[id];
             !matches!(statement.kind, declarative!()) && tree.source.is_replaceable(statement.span)
         };
-        if lacks_code(tree) || statements.iter().any(has_default) {
+        if may_lack_code(tree) || statements.iter().any(has_default) {
             return None;
         }
         let probe = |&id: &StatementId| {
             let statement = &tree.statements[id];
-            let StatementKind::Assignment { target, value } = statement.kind.executed() else { return None };
+            let StatementKind::Assignment { target, value } = statement.kind.executed_statement() else { return None };
             // A probe is evaluated before jumps and implicit effects arrive at its statement.
             let can_probe = statement.label.is_none() && procedures.implicit_effects(id..=id).is_empty();
             (can_probe && target.as_name().is_some()).then_some((id, value))
@@ -87,26 +87,26 @@ impl<'a, 't> Feasibility<'a, 't> {
         let probes = Vec::from_iter(statements.iter().filter_map(probe));
         let (unit, terms) = self.file.unit_with_values(id, &probes);
         let assigned = probes.iter().zip(terms).filter_map(|(probe, term)| Some((probe.0, term?))).collect();
-        Some(UnitPaths { id, unit, assigned })
+        Some(UnitPaths { unit_id: id, unit, assigned_values: assigned })
     }
 
     /// Returns the facts about the variables of a condition. `copies` counts the assignments that have been used.
-    fn values_in(&self, paths: &UnitPaths, condition: &Condition, copies: &mut u32) -> Condition {
+    fn value_facts(&self, paths: &UnitPaths, condition: &Condition, copies: &mut u32) -> Condition {
         let mut variables = Vec::new();
-        condition.places(&mut variables);
+        condition.collect_variables(&mut variables);
         variables.sort_unstable();
         variables.dedup();
-        Condition::all(variables.into_iter().filter_map(|variable| self.value_of(paths, variable, copies)))
+        Condition::all(variables.into_iter().filter_map(|variable| self.variable_facts(paths, variable, copies)))
     }
 
-    fn value_of(&self, paths: &UnitPaths, variable: SymbolicVariable, copies: &mut u32) -> Option<Condition> {
-        let info = paths.unit.value(variable);
+    fn variable_facts(&self, paths: &UnitPaths, variable: SymbolicVariable, copies: &mut u32) -> Option<Condition> {
+        let info = paths.unit.value_info(variable);
         let (ValueOrigin::Entry(_) | ValueOrigin::Changed, [key]) = (&info.origin, &info.operands[..]) else {
             return None;
         };
         let symbol = self.file.procedures.resolved.symbol(key.symbol);
         let is_constant = matches!(symbol.kind, SymbolKind::Parameter(_));
-        if !is_constant && !self.file.is_confined(paths.id, key.symbol) {
+        if !is_constant && !self.file.is_confined(paths.unit_id, key.symbol) {
             return None;
         }
         let is_write = |access: &&DataAccess| access.variable.symbol == key.symbol && access.kind.may_change();
@@ -118,17 +118,18 @@ impl<'a, 't> Feasibility<'a, 't> {
             return None;
         }
         // The variable may be unset on this path, so the result must not imply that any loop runs.
-        let uses_ranges = writes.iter().any(|write| write.innermost.is_none());
+        let uses_ranges = writes.iter().any(|write| write.innermost_loop.is_none());
         let mut alternatives = Vec::new();
         for write in writes {
             *copies += 1;
             if write.is_by_callee || limits::exceeds!(*copies, MAX_ASSIGNMENTS) {
                 return None;
             }
-            let ranges = if uses_ranges { paths.ranges(write.innermost) } else { Condition::True };
-            let (value, operands) = paths.written(write, variable, &ranges, *copies)?;
-            let operands = operands.into_iter().filter(|&operand| paths.unit.value(operand).operands != info.operands);
-            let facts = operands.filter_map(|operand| self.value_of(paths, operand, copies));
+            let ranges = if uses_ranges { paths.loop_ranges(write.innermost_loop) } else { Condition::True };
+            let (value, operands) = paths.stored_value_condition(write, variable, &ranges, *copies)?;
+            let operands =
+                operands.into_iter().filter(|&operand| paths.unit.value_info(operand).operands != info.operands);
+            let facts = operands.filter_map(|operand| self.variable_facts(paths, operand, copies));
             alternatives.push(Condition::all(facts.chain([value])));
         }
         Some(Condition::any(alternatives))
@@ -140,11 +141,12 @@ impl<'a, 't> Feasibility<'a, 't> {
         let (tree, resolved) = (self.file.procedures.tree, self.file.procedures.resolved);
         resolved.symbol(symbol).type_.filter(|type_| !type_.is_integer())?;
         let Some(origin) = resolved.origin(tree, symbol) else {
-            let declaration = self.initial.get_or_init(|| InitialValues::new(tree, resolved)).of_variable(symbol)?;
+            let declaration =
+                self.initial_values.get_or_init(|| InitialValues::new(tree, resolved)).variable_value(symbol)?;
             return fixed_flag(tree, tree.names.text(resolved.symbol(symbol).name), declaration);
         };
         let view = self.project.read(origin.file).ok()?;
-        let declaration = InitialValues::new(view.tree(), view.names()).of_module(origin.module, origin.name)?;
+        let declaration = InitialValues::new(view.tree(), view.names()).module_value(origin.module, origin.name)?;
         fixed_flag(view.tree(), origin.name, declaration)
     }
 }
@@ -154,24 +156,26 @@ fn fixed_flag(tree: &Tree, name: &str, (statement, value): (StatementId, &Expres
     let LiteralKind::Logical(flag) = literal.kind else { return None };
     let unit = &tree.units[tree.unit_of[statement]?];
     let last = unit.contains.unwrap_or(unit.last);
-    let may_differ = !tree.source.inactive.is_empty()
+    let may_differ = !tree.source.inactive_spans.is_empty()
         && (tree.is_from_macro(statement)
-            || !tree.source.texts.in_root(value.span)
+            || !tree.source.texts.is_in_root(value.span)
             || HiddenText::new(tree).may_hide(tree.names.get(name)?, unit.first, last));
     (!may_differ).then_some(flag)
 }
 
 impl UnitPaths {
     /// Returns the condition that the counters of a loop and of the loops around it are in their ranges.
-    fn ranges(&self, innermost: Option<AccessLoopId>) -> Condition {
-        Condition::all(self.unit.chain(innermost).filter_map(|id| self.unit.loops[id].counter.as_ref()?.range()))
+    fn loop_ranges(&self, innermost: Option<AccessLoopId>) -> Condition {
+        Condition::all(
+            self.unit.loop_and_ancestors(innermost).filter_map(|id| self.unit.loops[id].counter.as_ref()?.range()),
+        )
     }
 
     /// Returns the condition that no array of a statement is declared with a negative extent. A loop such as
     /// `do k = n, -1` would run only if `a(n)` were.
     fn valid_extents(&self, id: StatementId) -> Condition {
         let bounds =
-            self.unit.within(id..=id).iter().filter_map(|access| self.unit.bounds.get(&access.variable.symbol));
+            self.unit.accesses_in(id..=id).iter().filter_map(|access| self.unit.bounds.get(&access.variable.symbol));
         let distances =
             bounds.flatten().filter_map(|dimension| difference(dimension.upper.as_ref()?, dimension.lower.as_ref()?));
         let variable = distances.filter(|distance| distance.as_constant().is_none());
@@ -180,7 +184,7 @@ impl UnitPaths {
 
     /// Returns the condition that `variable` has the value that some execution of a write has stored, and the operands
     /// of that value. The values of that execution, other than those on entry, become the copies with a given number.
-    fn written(
+    fn stored_value_condition(
         &self,
         write: &DataAccess,
         variable: SymbolicVariable,
@@ -188,8 +192,8 @@ impl UnitPaths {
         copy: u32,
     ) -> Option<(Condition, Vec<SymbolicVariable>)> {
         let rename = |original| {
-            let is_fixed = matches!(self.unit.value(original).origin, ValueOrigin::Entry(_));
-            (!is_fixed).then(|| place_term((0..copy).fold(original, |version, _| self.unit.twin(version))))
+            let is_fixed = matches!(self.unit.value_info(original).origin, ValueOrigin::Entry(_));
+            (!is_fixed).then(|| variable_term((0..copy).fold(original, |version, _| self.unit.twin(version))))
         };
         let mut counters = self
             .unit
@@ -198,15 +202,15 @@ impl UnitPaths {
             .filter(|do_loop| do_loop.header == write.statement)
             .flat_map(|do_loop| &do_loop.counter);
         let counter = counters.find(|counter| counter.symbol == write.variable.symbol);
-        let stored = counter.map(|counter| &counter.first).or_else(|| self.assigned.get(&write.statement))?;
-        let (value, stored) = (place_term(variable), substitute(stored, &rename)?);
+        let stored = counter.map(|counter| &counter.first).or_else(|| self.assigned_values.get(&write.statement))?;
+        let (value, stored) = (variable_term(variable), substitute(stored, &rename)?);
         let relation = match counter {
             None => Condition::equal(&value, &stored)?,
             Some(counter) if counter.step? > 0 => Condition::at_most(&stored, &value)?,
             Some(_) => Condition::at_most(&value, &stored)?,
         };
         let mut operands = Vec::new();
-        places_of(&stored, &mut operands);
+        collect_variables(&stored, &mut operands);
         Some((Condition::all([relation, ranges.substitute(&rename)?]), operands))
     }
 }

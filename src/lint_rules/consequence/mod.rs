@@ -43,9 +43,10 @@ pub fn lower_harmless(file: &FileContext<'_>, program: Option<&ProgramModel>, fi
     let judge = Consequences { file, program, statements, is_infeasible: &is_infeasible };
     for finding in findings.iter_mut().filter(|finding| is_ranked(finding)) {
         // A file that is included twice has two statements at one location, and both must be harmless.
-        let reasons: Option<Vec<_>> = judge.sites(&finding.location).map(|site| judge.reason(finding, &site)).collect();
+        let reasons: Option<Vec<_>> =
+            judge.sites(&finding.location).map(|site| judge.harmless_reason(finding, &site)).collect();
         if let Some(reason) = reasons.into_iter().flatten().max() {
-            finding.lower(reason);
+            finding.lower_severity(reason);
         }
     }
 }
@@ -57,7 +58,7 @@ struct FaultSite {
 }
 
 impl FaultSite {
-    fn of_access(tree: &Tree, access: &DataAccess) -> Self {
+    fn from_access(tree: &Tree, access: &DataAccess) -> Self {
         FaultSite { statement: access.statement, location: Location::from_span(&tree.source.texts, access.span) }
     }
 
@@ -92,13 +93,13 @@ impl Consequences<'_, '_> {
     }
 
     /// Returns the reason why a finding on the statement of `main` is harmless, if there is one.
-    fn reason(&self, finding: &Finding, main: &FaultSite) -> Option<Harmless> {
+    fn harmless_reason(&self, finding: &Finding, main: &FaultSite) -> Option<Harmless> {
         let tree = self.file.tree();
         let (unit, statement) = (tree.unit_of[main.statement]?, &tree.statements[main.statement]);
-        let unreachable = |unit| self.program?.unreachable(self.file.view, unit);
+        let unreachable = |unit| self.program?.unreachable_reason(self.file.view, unit);
         if matches!(statement.kind, declarative!()) {
             // Other files share a declaration that is included.
-            return unreachable(unit).filter(|_| tree.source.texts.in_root(statement.span));
+            return unreachable(unit).filter(|_| tree.source.texts.is_in_root(statement.span));
         }
         let mut trace = ValueTrace::new(self.file.accesses(), unit, self.is_infeasible);
         if finding.rule.harm == Harm::Variable {
@@ -106,17 +107,17 @@ impl Consequences<'_, '_> {
             if self.other_readers(unit, faulty_access).any(|reader| unreachable(reader).is_none()) {
                 return None;
             }
-            return unreachable(unit).or_else(|| trace.of_variable(&self.like_accesses(unit, faulty_access)));
+            return unreachable(unit).or_else(|| trace.trace_variable(&self.similar_accesses(unit, faulty_access)));
         }
         // The labels after a fault may show further places that have it, or a twin that may be the wrong one.
         let marks = finding.marks.iter().filter(|mark| mark.is_primary || mark.location.start > finding.location.end);
-        let locations = marks.map(|mark| &mark.location).chain(&finding.repeats).chain([finding.suspect()]);
+        let locations = marks.map(|mark| &mark.location).chain(&finding.repeats).chain([finding.suspect_location()]);
         let sites = locations.flat_map(|location| self.sites(location));
         let sites = Vec::from_iter(sites.filter(|site| tree.unit_of[site.statement] == Some(unit)));
         unreachable(unit).or_else(|| match finding.rule.harm {
             _ if sites.is_empty() => None,
-            Harm::Value => trace.of_values(&sites),
-            Harm::Element if !self.may_access_wrong_memory(unit, main.statement) => trace.of_values(&sites),
+            Harm::Value => trace.trace_values(&sites),
+            Harm::Element if !self.may_access_wrong_memory(unit, main.statement) => trace.trace_values(&sites),
             Harm::Allocation if only_nullifies(self.file.accesses(), main.statement) => Some(Harmless::NoEffect),
             Harm::Allocation if self.is_used_unallocated(unit, self.blamed_access(finding, unit)?) => None,
             _ => sites.iter().all(self.is_infeasible).then_some(Harmless::InfeasiblePath),
@@ -127,7 +128,7 @@ impl Consequences<'_, '_> {
     fn may_access_wrong_memory(&self, unit: UnitId, id: StatementId) -> bool {
         let accesses = self.file.accesses().unit(unit);
         accesses
-            .within(id..=id)
+            .accesses_in(id..=id)
             .iter()
             .any(|access| !access.is_whole && (access.kind.may_write() || accesses.is_subscript(access)))
     }
@@ -138,7 +139,7 @@ impl Consequences<'_, '_> {
             .accesses_from(unit, faulty_access)
             .into_iter()
             .take_while(|access| access.kind != AccessKind::Allocate);
-        accesses.any(|access| !(self.is_infeasible)(&FaultSite::of_access(self.file.tree(), access)))
+        accesses.any(|access| !(self.is_infeasible)(&FaultSite::from_access(self.file.tree(), access)))
     }
 
     /// Returns the accesses to the variable of a blamed access, from its statement on.
@@ -152,9 +153,9 @@ impl Consequences<'_, '_> {
     /// Returns the access that a finding blames. If a call both reads and writes the variable, returns the write.
     fn blamed_access(&self, finding: &Finding, unit: UnitId) -> Option<&DataAccess> {
         let (tree, accesses) = (self.file.tree(), self.file.accesses().unit(unit));
-        let in_statement = |site: FaultSite| accesses.within(site.statement..=site.statement);
-        let candidates = self.sites(finding.suspect()).flat_map(in_statement);
-        candidates.filter(|access| FaultSite::of_access(tree, access).location == *finding.suspect()).last()
+        let in_statement = |site: FaultSite| accesses.accesses_in(site.statement..=site.statement);
+        let candidates = self.sites(finding.suspect_location()).flat_map(in_statement);
+        candidates.filter(|access| FaultSite::from_access(tree, access).location == *finding.suspect_location()).last()
     }
 
     /// Returns the other procedures that read the variable of a blamed read.
@@ -173,13 +174,14 @@ impl Consequences<'_, '_> {
 
     /// Returns the accesses that may have the same fault as a blamed one: all later writes for a write, and otherwise
     /// the other uses until the variable is certainly defined.
-    fn like_accesses(&self, unit: UnitId, faulty_access: &DataAccess) -> Vec<&DataAccess> {
+    fn similar_accesses(&self, unit: UnitId, faulty_access: &DataAccess) -> Vec<&DataAccess> {
         let later_accesses = self.accesses_from(unit, faulty_access).into_iter();
         if faulty_access.kind.may_write() {
             return later_accesses.filter(|access| access.kind.may_write()).collect();
         }
-        let defines =
-            |access: &DataAccess| overwrites(access) && access.guard == Condition::True && access.innermost.is_none();
+        let defines = |access: &DataAccess| {
+            overwrites(access) && access.guard == Condition::True && access.innermost_loop.is_none()
+        };
         later_accesses.take_while(|access| !defines(access)).filter(|access| access.kind.may_read()).collect()
     }
 }

@@ -14,16 +14,21 @@ pub(super) fn integer_flow(file: &FileProcedures<'_>, unit: UnitId, mentions: &M
     let mut effects = file.effects(unit);
     effects.uses.clear();
     // The references decide which function arguments may be defined; they also cover names without a declaration.
-    effects.definitions.retain(|definition| definition.kind != DefinitionKind::Passed);
+    effects.definitions.retain(|definition| definition.kind != DefinitionKind::FunctionArgument);
     for mention in mentions.all().iter().filter(|mention| mention.is_read() && mention.reference.as_name().is_some()) {
         let symbol = file.resolved.symbol(mention.symbol);
         if !symbol.is_scalar_variable() || !symbol.type_.is_some_and(|type_| type_.is_integer()) {
             continue;
         }
         let (position, variable) = (mention.position, effects.variables.intern(mention.symbol, Vec::new()));
-        effects.uses.push(Use { position, variable, flows: false });
+        effects.uses.push(Use { position, variable, is_data_flow: false });
         if mention.access != Access::Argument && may_define_argument(file, statements[position.index()], mention) {
-            effects.definitions.push(Definition { position, variable, kind: DefinitionKind::Passed, kills: false });
+            effects.definitions.push(Definition {
+                position,
+                variable,
+                kind: DefinitionKind::FunctionArgument,
+                kills: false,
+            });
         }
     }
     effects.sort();
@@ -35,13 +40,13 @@ fn may_define_argument(file: &FileProcedures<'_>, id: StatementId, mention: &Men
     let MentionContext::Argument { procedure, index } = mention.context else { return false };
     let [part] = procedure.parts.as_slice() else { return true };
     let Some(symbol) = file.resolved.symbol_at(id, part.name.name) else { return true };
-    if file.resolved.class_of(symbol, part) == PartClass::Unknown {
+    if file.resolved.classify_first_part(symbol, part) == PartClass::Unknown {
         return true;
     }
     let interface = file.resolved.symbol(symbol).kind.interface();
     let is_input = interface.zip(procedure.arguments().nth(index)).is_some_and(|(interface, argument)| {
         let dummy = interface.dummy_for(argument, index, &file.tree.names);
-        interface.is_pure || dummy.is_some_and(|dummy| dummy.properties.intent == Some(Intent::In))
+        interface.is_pure || dummy.is_some_and(|dummy| dummy.attributes.intent == Some(Intent::In))
     });
     !is_input && !file.is_pure(symbol)
 }

@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use camfort_semantics::flow::{FlowPosition, assignment_of, canonical, is_statement_function};
+use camfort_semantics::flow::{FlowPosition, assignment_of, canonical_symbol, is_statement_function};
 use camfort_semantics::names::{PartClass, Resolved, SymbolId};
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::forms::as_reference;
@@ -79,9 +79,9 @@ pub struct Mentions<'t> {
     /// All references in source order. A reference precedes the references in its subscripts.
     all: Vec<Mention<'t>>,
     /// For each variable or component, the references to it or to a part of it, as indices into `all`.
-    inside: FxHashMap<ArrayKey, Vec<usize>>,
+    by_enclosing_key: FxHashMap<ArrayKey, Vec<usize>>,
     /// For each variable or component, the references to exactly that variable or component, as indices into `all`.
-    exact: FxHashMap<ArrayKey, Vec<usize>>,
+    by_exact_key: FxHashMap<ArrayKey, Vec<usize>>,
 }
 
 impl<'t> Mentions<'t> {
@@ -97,10 +97,20 @@ impl<'t> Mentions<'t> {
                 continue;
             }
             let (context, references, indices) = (MentionContext::Value, Vec::new(), Vec::new());
-            let mut collector = MentionCollector { tree, resolved, id, position, context, found: references, indices };
+            let mut collector = MentionCollector {
+                tree,
+                resolved,
+                id,
+                position,
+                context,
+                mentions: references,
+                index_variables: indices,
+            };
             walk_statement(&mut collector, kind);
-            let is_index = |name: Identifier| collector.indices.contains(&name.name);
-            for mention in collector.found.iter().filter(|mention| !mention.reference.as_name().is_some_and(is_index)) {
+            let is_index = |name: Identifier| collector.index_variables.contains(&name.name);
+            for mention in
+                collector.mentions.iter().filter(|mention| !mention.reference.as_name().is_some_and(is_index))
+            {
                 mentions.push(*mention);
             }
         }
@@ -110,9 +120,9 @@ impl<'t> Mentions<'t> {
     fn push(&mut self, mention: Mention<'t>) {
         let (parts, index) = (&mention.reference.parts, self.all.len());
         for length in 1..=parts.len() {
-            self.inside.entry(ArrayKey::new(mention.symbol, &parts[..length])).or_default().push(index);
+            self.by_enclosing_key.entry(ArrayKey::new(mention.symbol, &parts[..length])).or_default().push(index);
         }
-        self.exact.entry(ArrayKey::new(mention.symbol, parts)).or_default().push(index);
+        self.by_exact_key.entry(ArrayKey::new(mention.symbol, parts)).or_default().push(index);
         self.all.push(mention);
     }
 
@@ -122,14 +132,18 @@ impl<'t> Mentions<'t> {
     }
 
     /// Returns the references of one statement.
-    pub fn at(&self, position: FlowPosition) -> &[Mention<'t>] {
+    pub fn in_statement(&self, position: FlowPosition) -> &[Mention<'t>] {
         let first = self.all.partition_point(|mention| mention.position < position);
         &self.all[first..self.all.partition_point(|mention| mention.position <= position)]
     }
 
     /// Returns the references to a variable or component, or to a part of it, in a range of statements.
-    pub fn within(&self, key: &ArrayKey, range: RangeInclusive<FlowPosition>) -> impl Iterator<Item = &Mention<'t>> {
-        self.select(self.inside.get(key), range)
+    pub fn references_within(
+        &self,
+        key: &ArrayKey,
+        range: RangeInclusive<FlowPosition>,
+    ) -> impl Iterator<Item = &Mention<'t>> {
+        self.select(self.by_enclosing_key.get(key), range)
     }
 
     /// Tests whether a range of statements refers to a whole structure that contains the component `key`: `a` for
@@ -137,7 +151,7 @@ impl<'t> Mentions<'t> {
     pub fn has_parent_within(&self, key: &ArrayKey, range: RangeInclusive<FlowPosition>) -> bool {
         (0..key.components.len()).any(|length| {
             let parent = ArrayKey { symbol: key.symbol, components: key.components[..length].to_vec() };
-            self.select(self.exact.get(&parent), range.clone()).next().is_some()
+            self.select(self.by_exact_key.get(&parent), range.clone()).next().is_some()
         })
     }
 
@@ -160,23 +174,23 @@ struct MentionCollector<'t> {
     id: StatementId,
     position: FlowPosition,
     context: MentionContext<'t>,
-    found: Vec<Mention<'t>>,
+    mentions: Vec<Mention<'t>>,
     /// The variables of the statement's implied DO loops and FORALL header.
-    indices: Vec<Name>,
+    index_variables: Vec<Name>,
 }
 
 impl<'t> Visitor<'t> for MentionCollector<'t> {
     fn name(&mut self, name: Identifier, access: Access) {
         if matches!(access, Access::Index | Access::DoVariable) {
-            self.indices.push(name.name);
+            self.index_variables.push(name.name);
         }
     }
 
     fn reference(&mut self, reference: &'t Reference, access: Access) {
         let symbol = reference.parts.first().and_then(|first| self.resolved.symbol_at(self.id, first.name.name));
-        let Some(symbol) = symbol.map(|symbol| canonical(self.resolved, symbol)) else { return };
+        let Some(symbol) = symbol.map(|symbol| canonical_symbol(self.resolved, symbol)) else { return };
         let outer = self.context;
-        self.found.push(Mention { position: self.position, reference, symbol, access, context: outer });
+        self.mentions.push(Mention { position: self.position, reference, symbol, access, context: outer });
         if reference.parts.iter().all(|part| part.all_lists().next().is_none()) {
             return;
         }
@@ -224,5 +238,5 @@ impl<'t> StatementVisitor<'t> for MentionCollector<'t> {
 
     /// Does nothing, because the unit's effects already record that an unparsed statement may change any name in its
     /// text.
-    fn not_understood(&mut self) {}
+    fn unparsed_statement(&mut self) {}
 }

@@ -32,7 +32,8 @@ pub(crate) fn size(context: ExpressionContext<'_>, item: &Expression) -> Option<
 
 /// Returns the number of iterations of an implied DO with constant bounds and no step.
 pub(super) fn trip_count(context: ExpressionContext<'_>, implied: &ImpliedDo) -> Option<i64> {
-    extent(context.constant(&implied.lower), context.constant(&implied.upper)).filter(|_| implied.step.is_none())
+    extent(context.integer_constant(&implied.lower), context.integer_constant(&implied.upper))
+        .filter(|_| implied.step.is_none())
 }
 
 /// Returns the size of the first operand that may be an array. The other operands conform with it.
@@ -45,9 +46,9 @@ fn designator_size(context: ExpressionContext<'_>, reference: &Reference) -> Opt
     let symbol = resolved.symbol(resolved.symbol_at(statement, reference.parts[0].name.name)?);
     let mut elements = matches!(symbol.kind, SymbolKind::Variable | SymbolKind::Parameter(_)).then_some(1_i64)?;
     let bound = |explicit_bound: Option<&Expression>, declared| {
-        explicit_bound.map_or(declared, |bound| context.constant(bound))
+        explicit_bound.map_or(declared, |bound| context.integer_constant(bound))
     };
-    for (part, shape) in reference.parts.iter().zip(resolved.shapes(tree, statement, reference)) {
+    for (part, shape) in reference.parts.iter().zip(resolved.part_shapes(tree, statement, reference)) {
         if shape.is_none() && part.lists.iter().all(|list| list.is_range()) {
             continue;
         }

@@ -80,7 +80,9 @@ impl Family for Formats {
         };
         let location = |span| Location::from_span(&tree.source.texts, span);
         let check = |id: StatementId| {
-            let StatementKind::InputOutput(transfer) = tree.statements[id].kind.executed() else { return None };
+            let StatementKind::InputOutput(transfer) = tree.statements[id].kind.executed_statement() else {
+                return None;
+            };
             let format = unparenthesised(format_specifier(file, transfer)?);
             let (text, span) = if let ExpressionKind::Literal(literal) = &format.kind
                 && let LiteralKind::Integer(label) = literal.kind
@@ -93,7 +95,7 @@ impl Family for Formats {
             let (format, context) =
                 (FormatSpecification::parse(&text)?, ExpressionContext { tree, resolved: names, statement: id });
             let mismatch =
-                |is_strict| FormatControl::new(&format, context, is_strict).list(&transfer.items, [0].into());
+                |is_strict| FormatControl::new(&format, context, is_strict).transfer_list(&transfer.items, [0].into());
             let strict = mismatch(true).err()?;
             let Mismatch { item, type_, letter } = mismatch(false).err().unwrap_or(strict);
             let quoted = expression_text(item, &tree.names, Style::Fortran);
@@ -104,10 +106,14 @@ impl Family for Formats {
             let mut finding = Finding::new(&FORMAT_MISMATCH, location(tree.statements[id].span), message);
             finding.blame(location(item.span), format!("this is {type_}"));
             finding.cite(location(span), "the format");
-            finding.concerns(&quoted);
+            finding.add_subject(&quoted);
             if mismatch(false).is_ok() {
                 let is_logical = letter == Some(b'l');
-                finding.lower(if is_logical { FormatReason::IntegerAsLogical } else { FormatReason::TextInNumber });
+                finding.lower_severity(if is_logical {
+                    FormatReason::IntegerAsLogical
+                } else {
+                    FormatReason::TextInNumber
+                });
             }
             Some(finding)
         };
@@ -119,7 +125,7 @@ impl Family for Formats {
 fn format_specifier<'t>(file: &FileContext<'_>, transfer: &'t InputOutput) -> Option<&'t Expression> {
     let is_transfer = matches!(transfer.operation, IoOperation::Read | IoOperation::Write | IoOperation::Print);
     let (_, format) = transfer.control.iter().enumerate().find(|(position, control)| {
-        control.keyword.map_or(*position == usize::from(transfer.bracketed), |keyword| {
+        control.keyword.map_or(*position == usize::from(transfer.is_parenthesised), |keyword| {
             file.tree().names.text(keyword.name) == "fmt"
         })
     })?;
@@ -128,12 +134,12 @@ fn format_specifier<'t>(file: &FileContext<'_>, transfer: &'t InputOutput) -> Op
 
 /// Returns the value of a named character constant. Other files are known only in their primary configuration.
 fn declared_text(file: &FileContext<'_>, initial_values: &InitialValues<'_>, symbol: SymbolId) -> Option<String> {
-    if let Some((_, value)) = initial_values.of_variable(symbol) {
+    if let Some((_, value)) = initial_values.variable_value(symbol) {
         return constant_text(file.tree(), value, &|_| None);
     }
     let origin = file.names().origin(file.tree(), symbol).filter(|_| file.view.configuration().is_primary())?;
     let view = file.view.project().read(origin.file).ok()?;
-    let (_, value) = InitialValues::new(view.tree(), view.names()).of_module(origin.module, origin.name)?;
+    let (_, value) = InitialValues::new(view.tree(), view.names()).module_value(origin.module, origin.name)?;
     constant_text(view.tree(), value, &|_| None)
 }
 
@@ -158,8 +164,8 @@ struct Mismatch<'t> {
 }
 
 /// The indices of the descriptors that may come next. The set is empty once a limit has ended the comparison.
-type Positions = BTreeSet<usize>;
-type Progress<'t> = Result<Positions, Mismatch<'t>>;
+type NextDescriptors = BTreeSet<usize>;
+type Progress<'t> = Result<NextDescriptors, Mismatch<'t>>;
 
 /// The state of the comparison of one item list with its format.
 struct FormatControl<'t> {
@@ -177,8 +183,8 @@ impl<'t> FormatControl<'t> {
     fn new(format: &FormatSpecification, context: ExpressionContext<'t>, is_strict: bool) -> Self {
         // Control never leaves an unlimited group.
         let unlimited = format.items.iter().position(|item| item.repeat.is_none());
-        let mut letters = expanded(&format.items[..unlimited.map_or(format.items.len(), |index| index + 1)]);
-        let mut reversion = expanded(&format.items[..unlimited.unwrap_or(format.reversion())]).len();
+        let mut letters = descriptor_letters(&format.items[..unlimited.map_or(format.items.len(), |index| index + 1)]);
+        let mut reversion = descriptor_letters(&format.items[..unlimited.unwrap_or(format.reversion_index())]).len();
         if limits::exceeds!(letters.len(), MAX_DESCRIPTORS) {
             // G fits every type, so it stands for the rest of the format.
             (letters[MAX_DESCRIPTORS], reversion) = (b'g', MAX_DESCRIPTORS);
@@ -186,11 +192,11 @@ impl<'t> FormatControl<'t> {
         FormatControl { context, letters, reversion, is_strict, comparisons: 0 }
     }
 
-    fn list(&mut self, items: &'t [Expression], start: Positions) -> Progress<'t> {
+    fn transfer_list(&mut self, items: &'t [Expression], start: NextDescriptors) -> Progress<'t> {
         items.iter().map(unparenthesised).try_fold(start, |positions, item| {
             if let ExpressionKind::ImpliedDo(implied) = &item.kind {
                 let trips = items::trip_count(self.context, implied);
-                return self.repeat(trips, positions, &|control, from| control.list(&implied.items, from));
+                return self.repeat(trips, positions, &|control, from| control.transfer_list(&implied.items, from));
             }
             let (type_, size) =
                 (self.context.type_of(item).map(|type_| type_.category), items::size(self.context, item));
@@ -198,7 +204,7 @@ impl<'t> FormatControl<'t> {
             let count = type_
                 .zip(size)
                 .and_then(|(item_type, size)| size.checked_mul(1 + i64::from(item_type == TypeCategory::Complex)));
-            self.repeat(count, positions, &|control, from| control.value(item, type_, &from))
+            self.repeat(count, positions, &|control, from| control.transfer_value(item, type_, &from))
         })
     }
 
@@ -206,8 +212,8 @@ impl<'t> FormatControl<'t> {
     fn repeat(
         &mut self,
         count: Option<i64>,
-        mut all_positions: Positions,
-        step: &dyn Fn(&mut Self, Positions) -> Progress<'t>,
+        mut all_positions: NextDescriptors,
+        step: &dyn Fn(&mut Self, NextDescriptors) -> Progress<'t>,
     ) -> Progress<'t> {
         let mut latest = all_positions.clone();
         for round in 0..count.unwrap_or(i64::MAX) {
@@ -220,16 +226,21 @@ impl<'t> FormatControl<'t> {
             latest.retain(|&position| count.is_some() || all_positions.insert(position));
         }
         let final_positions = if count.is_some() { latest } else { all_positions };
-        Ok(if self.comparisons > MAX_COMPARISONS { Positions::new() } else { final_positions })
+        Ok(if self.comparisons > MAX_COMPARISONS { NextDescriptors::new() } else { final_positions })
     }
 
     /// Transfers one value of an item.
-    fn value(&self, item: &'t Expression, type_: Option<TypeCategory>, from: &Positions) -> Progress<'t> {
+    fn transfer_value(
+        &self,
+        item: &'t Expression,
+        type_: Option<TypeCategory>,
+        from: &NextDescriptors,
+    ) -> Progress<'t> {
         let is_tolerated = |letter| letter == b'a' || letter == b'l' && type_ == Some(TypeCategory::Integer);
         let accepts =
             |&letter: &u8| type_.is_none_or(|type_| can_edit(letter, type_)) || !self.is_strict && is_tolerated(letter);
         let accepting_positions = from.iter().filter(|&&position| self.letters.get(position).is_some_and(accepts));
-        let next: Positions = accepting_positions
+        let next: NextDescriptors = accepting_positions
             .map(|position| if position + 1 < self.letters.len() { position + 1 } else { self.reversion })
             .collect();
         match type_.zip(from.last()).filter(|_| next.is_empty()) {
@@ -252,11 +263,11 @@ fn can_edit(letter: u8, type_: TypeCategory) -> bool {
 
 /// Returns the letters of the data edit descriptors, at most one more than [`MAX_DESCRIPTORS`]. An unlimited group
 /// occurs once, because reversion repeats it.
-fn expanded(items: &[FormatItem]) -> Vec<u8> {
+fn descriptor_letters(items: &[FormatItem]) -> Vec<u8> {
     let letters = |item: &FormatItem| {
         let item_letters = match &item.edit {
             EditDescriptor::Data(edit) => vec![edit.letter],
-            EditDescriptor::Group(items) => expanded(items),
+            EditDescriptor::Group(items) => descriptor_letters(items),
             _ => Vec::new(),
         };
         let count = item_letters.len().saturating_mul(item.repeat.unwrap_or(1) as usize);

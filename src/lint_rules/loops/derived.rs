@@ -10,18 +10,18 @@ use camfort_semantics::flow::FlowPosition;
 use camfort_syntax::visit::Access;
 use rustc_hash::FxHashSet;
 
-use super::file::SlipSite;
+use super::file::SuspectToken;
 use super::overwritten::plain_value;
 use super::reasons::LoopReason;
 use super::rules::STALE_LOOP_VARIABLE;
-use super::stale::{MAX_DEFINITIONS, cite_others, only_printed, subscript_offset, subscript_site};
-use super::unit::{CountedLoop, LoopUnit, span_of};
+use super::stale::{MAX_DEFINITIONS, cite_other_reads, only_printed_reason, subscript_offset, subscript_site};
+use super::unit::{CountedLoop, LoopUnit, reference_span};
 use crate::context::{Mention, MentionContext};
 
 /// An assignment that computes an integer from the counter in every iteration of a loop.
 struct Derivation<'u, 't> {
     target: &'u Mention<'t>,
-    source: &'u CountedLoop<'t>,
+    source_loop: &'u CountedLoop<'t>,
     /// Whether the value is an array element.
     is_from_table: bool,
 }
@@ -38,7 +38,7 @@ pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
         if indices.contains(&symbol)
             && let Some(origin) = stale_origin(unit, &derivations, index)
         {
-            let reads = unit.mentions.at(usage.position).iter().filter(|mention| mention.symbol == symbol);
+            let reads = unit.mentions.in_statement(usage.position).iter().filter(|mention| mention.symbol == symbol);
             groups.entry(origin).or_default().extend(reads.filter(|mention| subscript_offset(mention) == Some(0)));
         }
     }
@@ -52,7 +52,7 @@ fn derivations<'u, 't>(unit: &'u LoopUnit<'_, 't>) -> Derivations<'u, 't> {
         let (body, mut varying) = (unit.body(source.id), FxHashSet::from_iter([source.symbol]));
         for position in (body.start().index()..body.end().index()).map(FlowPosition::new) {
             let Some(value) = plain_value(unit, position) else { break };
-            let [target, operands @ ..] = unit.mentions.at(position) else { break };
+            let [target, operands @ ..] = unit.mentions.in_statement(position) else { break };
             let variable = unit.file.resolved.symbol(target.symbol);
             if variable.is_scalar_variable()
                 && variable.type_.is_some_and(|type_| type_.is_integer())
@@ -60,10 +60,9 @@ fn derivations<'u, 't>(unit: &'u LoopUnit<'_, 't>) -> Derivations<'u, 't> {
                 && operands.iter().all(|mention| mention.symbol != target.symbol)
                 && let Some(operand) = operands.iter().find(|mention| varying.contains(&mention.symbol))
             {
-                let is_from_table =
-                    matches!(operand.context, MentionContext::Subscript(site) if span_of(site.array) == value.span);
+                let is_from_table = matches!(operand.context, MentionContext::Subscript(site) if reference_span(site.array) == value.span);
                 varying.insert(target.symbol);
-                derivations.insert(position, Derivation { target, source, is_from_table });
+                derivations.insert(position, Derivation { target, source_loop: source, is_from_table });
             }
         }
     }
@@ -77,9 +76,9 @@ fn stale_origin(unit: &LoopUnit<'_, '_>, derivations: &Derivations<'_, '_>, inde
     let origins =
         reaching.iter().map(|reaching_definition| flow.effects.definitions[reaching_definition.definition].position);
     let last = origins.clone().filter(|&origin| origin < position).max()?;
-    let Derivation { target, source, is_from_table } = derivations.get(&last)?;
+    let Derivation { target, source_loop: source, is_from_table } = derivations.get(&last)?;
     let is_finished = |origin| {
-        derivations.get(&origin).is_some_and(|derivation| !unit.body(derivation.source.id).contains(&position))
+        derivations.get(&origin).is_some_and(|derivation| !unit.body(derivation.source_loop.id).contains(&position))
     };
     let name = unit.file.resolved.symbol(target.symbol).name;
     let is_in_new_loop = unit.is_active_counter(position, source.variable.name);
@@ -91,10 +90,10 @@ fn stale_origin(unit: &LoopUnit<'_, '_>, derivations: &Derivations<'_, '_>, inde
         && !unit.is_active_counter(position, name)
         && unit
             .mentions
-            .at(position)
+            .in_statement(position)
             .iter()
             .all(|mention| mention.symbol != target.symbol || mention.access != Access::Input)
-        && !unit.file.hidden.may_hide(name, flow.statements[last], flow.statements[position]);
+        && !unit.file.hidden_text.may_hide(name, flow.statements[last], flow.statements[position]);
     is_stale.then_some(last)
 }
 
@@ -102,20 +101,20 @@ fn stale_origin(unit: &LoopUnit<'_, '_>, derivations: &Derivations<'_, '_>, inde
 fn continues_loop(unit: &LoopUnit<'_, '_>, source: &CountedLoop<'_>, read: &Mention<'_>) -> bool {
     let body = unit.body(source.id);
     unit.loops_around(read.position).all(|outer| unit.body(outer.id).contains(body.start()))
-        && subscript_site(read).is_some_and(|site| unit.mentions.within(&site.key(), body).next().is_some())
+        && subscript_site(read).is_some_and(|site| unit.mentions.references_within(&site.key(), body).next().is_some())
 }
 
 fn report(unit: &LoopUnit<'_, '_>, origin: &Derivation<'_, '_>, reads: &[&Mention<'_>]) -> Option<Finding> {
     let (file, first) = (unit.file, reads.first()?);
-    let (statement, span) = (unit.flow.statements[first.position], span_of(first.reference));
+    let (statement, span) = (unit.flow.statements[first.position], reference_span(first.reference));
     let name = file.quote(statement, span);
     let message = format!("Index '{name}' is used after the loop that computes it has ended");
-    let site = SlipSite { statement, span, label: "still has the value of the last iteration" };
-    let is_continuation = reads.iter().all(|read| continues_loop(unit, origin.source, read));
-    let reason = only_printed(unit, reads).or(is_continuation.then_some(LoopReason::ContinuesLoop));
+    let site = SuspectToken { statement, span, label: "still has the value of the last iteration" };
+    let is_continuation = reads.iter().all(|read| continues_loop(unit, origin.source_loop, read));
+    let reason = only_printed_reason(unit, reads).or(is_continuation.then_some(LoopReason::ContinuesLoop));
     let mut finding = file.finding(&STALE_LOOP_VARIABLE, reason, site, message);
-    finding.concerns(&name);
+    finding.add_subject(&name);
     file.add_evidence(&mut finding, unit.statement(origin.target.position).span, "computed here in each iteration");
-    cite_others(unit, &mut finding, reads);
+    cite_other_reads(unit, &mut finding, reads);
     Some(finding)
 }

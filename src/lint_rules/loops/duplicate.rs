@@ -11,8 +11,8 @@ use camfort_syntax::{
 };
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::file::{LoopFile, SlipSite};
-use super::forms::{Shifted, as_reference, designator_form, form, last_subscripts, terms, unparenthesised};
+use super::file::{LoopFile, SuspectToken};
+use super::forms::{ShiftedExpression, as_reference, designator_form, form, last_subscripts, terms, unparenthesised};
 use super::reasons::LoopReason;
 use super::rules::DUPLICATE_OPERAND;
 use super::unit::LoopUnit;
@@ -34,7 +34,7 @@ pub(super) struct Duplicate<'t> {
     doubt: Option<LoopReason>,
     /// Whether the operation may be a boundary formula or the diagonal of a tensor. Only then does a repetition within
     /// one procedure suggest that it is intended.
-    may_be_special: bool,
+    may_be_special_case: bool,
 }
 
 impl Duplicate<'_> {
@@ -64,7 +64,8 @@ pub(super) fn findings(file: &LoopFile<'_>, mut duplicates: Vec<Duplicate<'_>>) 
             let unit = |duplicate: &Duplicate<'_>| file.tree.unit_of[duplicate.statement];
             let is_widespread =
                 similar_duplicates.iter().any(|duplicate| unit(duplicate) != unit(similar_duplicates[0]));
-            let excused = similar_duplicates.into_iter().filter(|duplicate| is_widespread || duplicate.may_be_special);
+            let excused =
+                similar_duplicates.into_iter().filter(|duplicate| is_widespread || duplicate.may_be_special_case);
             excused.for_each(|duplicate| duplicate.add_doubt(LoopReason::FileConvention));
         }
     }
@@ -78,14 +79,14 @@ pub(super) fn duplicates<'t>(unit: &LoopUnit<'_, 't>) -> Vec<Duplicate<'t>> {
     for (position, &statement) in unit.flow.statements.iter_enumerated() {
         let search = DuplicateSearch { unit, file, position, statement };
         walk_expressions(&file.tree.names, &file.tree.statements[statement].kind, &mut |expression| {
-            duplicates.extend(search.in_operation(expression));
+            duplicates.extend(search.find_in_operation(expression));
         });
-        duplicates.extend(search.in_branches());
+        duplicates.extend(search.find_in_branches());
     }
     // The diagonal of a symmetric tensor and a one-sided boundary formula double a term in several adjacent statements.
     let mut sums: Vec<&mut Duplicate<'_>> = duplicates
         .iter_mut()
-        .filter(|duplicate| duplicate.kind == DuplicateKind::Sum && duplicate.may_be_special)
+        .filter(|duplicate| duplicate.kind == DuplicateKind::Sum && duplicate.may_be_special_case)
         .collect();
     for index in 1..sums.len() {
         if sums[index].statement <= sums[index - 1].statement + PATTERN_DISTANCE {
@@ -117,9 +118,9 @@ fn finding(file: &LoopFile<'_>, duplicate: &Duplicate<'_>) -> Finding {
         DuplicateKind::Extremum => format!("'{operand}' is passed twice to MIN or MAX"),
         DuplicateKind::Branch => format!("'{operand}' is tested by an earlier branch, so this branch never runs"),
     };
-    let site = SlipSite { statement: duplicate.statement, span: duplicate.second.span, label: "repeated here" };
+    let site = SuspectToken { statement: duplicate.statement, span: duplicate.second.span, label: "repeated here" };
     let mut finding = file.finding(&DUPLICATE_OPERAND, duplicate.doubt.clone(), site, message);
-    finding.concerns(&operand);
+    finding.add_subject(&operand);
     file.add_evidence(&mut finding, duplicate.first.span, "first used here");
     finding
 }
@@ -134,12 +135,19 @@ struct DuplicateSearch<'f, 't> {
 
 impl<'t> DuplicateSearch<'_, 't> {
     fn duplicate(&self, pair: [&'t Expression; 2], kind: DuplicateKind, reason: Option<LoopReason>) -> Duplicate<'t> {
-        let is_counter = |index: &Option<Shifted>| {
+        let is_counter = |index: &Option<ShiftedExpression>| {
             index.and_then(|index| index.name).is_some_and(|name| self.unit.is_active_counter(self.position, name))
         };
         let is_interior = self.is_element(pair[1]) && subscripts_of(pair[1]).iter().all(is_counter);
         let may_be_special = !is_interior || self.has_off_diagonal();
-        Duplicate { statement: self.statement, first: pair[0], second: pair[1], kind, doubt: reason, may_be_special }
+        Duplicate {
+            statement: self.statement,
+            first: pair[0],
+            second: pair[1],
+            kind,
+            doubt: reason,
+            may_be_special_case: may_be_special,
+        }
     }
 
     /// Tests whether a nearby statement has a sum of two arrays at one point, such as `(dudy(i) + dvdx(i))`.
@@ -162,17 +170,17 @@ impl<'t> DuplicateSearch<'_, 't> {
         is_found
     }
 
-    fn in_operation(&self, expression: &'t Expression) -> Option<Duplicate<'t>> {
+    fn find_in_operation(&self, expression: &'t Expression) -> Option<Duplicate<'t>> {
         if let ExpressionKind::Reference(reference) = &expression.kind {
-            return self.in_extremum(reference);
+            return self.find_in_extremum(reference);
         }
         let ExpressionKind::Binary(operations) = &expression.kind else { return None };
         let (operator, second) = operations.rest.first()?;
         let is_pair = operations.rest.len() == 1;
-        let pair = || self.repeated(operations.operands()).map(|_| [&operations.first, second]);
+        let pair = || self.repeated_operands(operations.operands()).map(|_| [&operations.first, second]);
         match operator {
-            BinaryOperator::Add | BinaryOperator::Subtract => self.in_sum(expression),
-            BinaryOperator::And | BinaryOperator::Or => self.in_logical(operations),
+            BinaryOperator::Add | BinaryOperator::Subtract => self.find_in_sum(expression),
+            BinaryOperator::And | BinaryOperator::Or => self.find_in_logical(operations),
             BinaryOperator::Divide if is_pair => {
                 let pair = pair()?;
                 let reason =
@@ -200,7 +208,10 @@ impl<'t> DuplicateSearch<'_, 't> {
     }
 
     /// Returns the first two operands that are written identically and are not constant, with their indices.
-    fn repeated(&self, operands: impl Iterator<Item = &'t Expression>) -> Option<[(usize, &'t Expression); 2]> {
+    fn repeated_operands(
+        &self,
+        operands: impl Iterator<Item = &'t Expression>,
+    ) -> Option<[(usize, &'t Expression); 2]> {
         let mut seen = FxHashMap::default();
         operands.enumerate().find_map(|second| {
             let first = seen.insert(form(second.1), second)?;
@@ -240,22 +251,22 @@ impl<'t> DuplicateSearch<'_, 't> {
         })
     }
 
-    fn in_extremum(&self, reference: &'t Reference) -> Option<Duplicate<'t>> {
+    fn find_in_extremum(&self, reference: &'t Reference) -> Option<Duplicate<'t>> {
         let arguments = self.file.extremum_arguments(self.statement, reference);
-        let [(_, first), (_, second)] = self.repeated(arguments.into_iter())?;
+        let [(_, first), (_, second)] = self.repeated_operands(arguments.into_iter())?;
         Some(self.duplicate([first, second], DuplicateKind::Extremum, None))
     }
 
     /// Finds repeated operands in a logical operation.
-    fn in_logical(&self, operations: &'t Operations) -> Option<Duplicate<'t>> {
-        let [(before, first), (after, second)] = self.repeated(operations.operands())?;
+    fn find_in_logical(&self, operations: &'t Operations) -> Option<Duplicate<'t>> {
+        let [(before, first), (after, second)] = self.repeated_operands(operations.operands())?;
         let reason = (after > before + 1 && operations.rest.len() >= 4).then_some(LoopReason::LongCondition);
         Some(self.duplicate([first, second], DuplicateKind::Logical, reason))
     }
 
-    fn in_sum(&self, sum: &'t Expression) -> Option<Duplicate<'t>> {
+    fn find_in_sum(&self, sum: &'t Expression) -> Option<Duplicate<'t>> {
         let terms = terms(sum);
-        let [(before, first), (after, second)] = self.repeated(terms.iter().map(|&(_, term)| term))?;
+        let [(before, first), (after, second)] = self.repeated_operands(terms.iter().map(|&(_, term)| term))?;
         let pair = [first, second];
         if terms[before].0 != terms[after].0 {
             if terms.len() == 2 && (self.is_test_for_nan(sum, second) || self.is_centre_of_table(second)) {
@@ -327,7 +338,7 @@ impl<'t> DuplicateSearch<'_, 't> {
 
     /// Tests whether an operation is the whole value of an assignment such as `nan = x/x` or `a(i) = a(i) - a(i)`.
     fn is_constant_on_purpose(&self, operation: &Expression, operand: &Expression) -> bool {
-        let kind = self.file.tree.statements[self.statement].kind.executed();
+        let kind = self.file.tree.statements[self.statement].kind.executed_statement();
         let StatementKind::Assignment { target, value } = kind else { return false };
         let is_target = as_reference(operand).map(designator_form) == Some(designator_form(target));
         std::ptr::eq(unparenthesised(value), operation) && (is_target || !self.is_element(operand))
@@ -379,7 +390,7 @@ impl<'t> DuplicateSearch<'_, 't> {
     }
 
     /// Finds an ELSE IF that repeats an earlier condition of the IF construct that this statement opens.
-    fn in_branches(&self) -> Option<Duplicate<'t>> {
+    fn find_in_branches(&self) -> Option<Duplicate<'t>> {
         let tree = self.file.tree;
         let construct = &tree.constructs[tree.construct_of[self.statement]?];
         if construct.kind != ConstructKind::If || construct.headers.len() < 2 || construct.headers[0] != self.statement
@@ -394,7 +405,7 @@ impl<'t> DuplicateSearch<'_, 't> {
             };
             Some(condition).filter(|_| !tree.is_from_macro(header))
         });
-        let [(earlier, first), (index, second)] = self.repeated(conditions)?;
+        let [(earlier, first), (index, second)] = self.repeated_operands(conditions)?;
         let body = |branch: usize| {
             let end = construct.headers.get(branch + 1).copied().or(construct.end).unwrap_or(construct.headers[branch]);
             let statements = tree.statements.iter().take(end.index()).skip(construct.headers[branch].index() + 1);
@@ -416,7 +427,7 @@ impl<'t> DuplicateSearch<'_, 't> {
 fn is_square(term: &Expression) -> bool {
     let ExpressionKind::Binary(operations) = &unparenthesised(term).kind else { return false };
     match &operations.rest[..] {
-        [(BinaryOperator::Power, exponent)] => Shifted::new(exponent) == Shifted::literal(2),
+        [(BinaryOperator::Power, exponent)] => ShiftedExpression::new(exponent) == ShiftedExpression::literal(2),
         [(BinaryOperator::Multiply, factor)] => form(factor) == form(&operations.first),
         _ => false,
     }
@@ -426,9 +437,9 @@ fn array_name(element: &Expression) -> Option<Name> {
     Some(as_reference(element)?.parts.last()?.name.name)
 }
 
-fn subscripts_of(element: &Expression) -> Vec<Option<Shifted>> {
+fn subscripts_of(element: &Expression) -> Vec<Option<ShiftedExpression>> {
     let items = as_reference(element).and_then(last_subscripts).map_or(&[][..], |(_, items)| items);
-    items.iter().map(|item| item.expression().map(Shifted::new)).collect()
+    items.iter().map(|item| item.expression().map(ShiftedExpression::new)).collect()
 }
 
 /// Tests whether an element has two equal adjacent subscripts, as on the diagonal of a tensor.

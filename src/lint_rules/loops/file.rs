@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use camfort_diagnostics::{Finding, Location, Rule};
-use camfort_semantics::flow::canonical;
+use camfort_semantics::flow::canonical_symbol;
 use camfort_semantics::names::{ExpressionContext, Resolved, SymbolId};
 use camfort_semantics::procedures::{FileProcedures, HiddenText};
 use camfort_semantics::values::ArrayKey;
@@ -16,15 +16,15 @@ use camfort_syntax::{
 };
 use rustc_hash::FxHashMap;
 
-use super::forms::Shifted;
+use super::forms::ShiftedExpression;
 use super::reasons::LoopReason;
 use crate::context::FileContext;
 
 /// The maximum number of characters that a message quotes from the source.
-const MAX_QUOTED: usize = 60;
+const MAX_QUOTE_LENGTH: usize = 60;
 
 /// The lower and upper bound of a dimension or a loop, as written.
-pub(super) type WrittenRange = (Shifted, Shifted);
+pub(super) type WrittenRange = (ShiftedExpression, ShiftedExpression);
 
 /// A file under analysis.
 pub(super) struct LoopFile<'t> {
@@ -36,7 +36,7 @@ pub(super) struct LoopFile<'t> {
     /// The bounds of each dimension of the arrays that the file declares or allocates; `None` for a dimension that is
     /// given different bounds in different places.
     bounds: FxHashMap<ArrayKey, Vec<Option<WrittenRange>>>,
-    pub hidden: &'t HiddenText<'t>,
+    pub hidden_text: &'t HiddenText<'t>,
 }
 
 impl<'t> LoopFile<'t> {
@@ -46,7 +46,7 @@ impl<'t> LoopFile<'t> {
         let FileAccesses { procedures, hidden, .. } = file.accesses();
         let changed_by_internal = procedures.changed_by_internal(&procedures.internal_effects());
         let bounds = written_bounds(tree, resolved);
-        LoopFile { tree, resolved, procedures, changed_by_internal, bounds, hidden }
+        LoopFile { tree, resolved, procedures, changed_by_internal, bounds, hidden_text: hidden }
     }
 
     /// Returns the declared or allocated bounds of one dimension of an array.
@@ -62,7 +62,7 @@ impl<'t> LoopFile<'t> {
     /// Returns source text for a message: on one line, and shortened if it is long.
     pub(super) fn quote(&self, id: StatementId, span: Span) -> String {
         let text = self.text(id, span);
-        match text.char_indices().nth(MAX_QUOTED) {
+        match text.char_indices().nth(MAX_QUOTE_LENGTH) {
             Some((cut, _)) => format!("{}...", &text[..cut]),
             None => text,
         }
@@ -100,11 +100,11 @@ impl<'t> LoopFile<'t> {
         &self,
         rule: &'static Rule,
         reasons: impl IntoIterator<Item = LoopReason>,
-        site: SlipSite<'_>,
+        site: SuspectToken<'_>,
         message: String,
     ) -> Finding {
         let mut finding = Finding::new(rule, self.location(self.tree.statements[site.statement].span), message);
-        reasons.into_iter().for_each(|reason| finding.lower(reason));
+        reasons.into_iter().for_each(|reason| finding.lower_severity(reason));
         finding.blame(self.location(site.span), site.label);
         finding
     }
@@ -117,13 +117,13 @@ impl<'t> LoopFile<'t> {
     /// Suggests the only plausible replacement for a part of a statement, unless that part comes from a macro.
     pub(super) fn suggest(&self, finding: &mut Finding, id: StatementId, span: Span, replacement: String) {
         if !self.tree.is_from_macro(id) {
-            finding.replace(self.location(span), replacement);
+            finding.propose_replacement(self.location(span), replacement);
         }
     }
 }
 
 /// The location of the token that a finding reports as probably wrong.
-pub(super) struct SlipSite<'l> {
+pub(super) struct SuspectToken<'l> {
     pub statement: StatementId,
     pub span: Span,
     pub label: &'l str,
@@ -142,7 +142,7 @@ fn written_bounds(tree: &Tree, resolved: &Resolved) -> FxHashMap<ArrayKey, Vec<O
         if matches!(construct, Some(ConstructKind::DerivedType | ConstructKind::Structure | ConstructKind::Map)) {
             continue;
         }
-        let symbol = |name: Name| resolved.symbol_at(id, name).map(|symbol| canonical(resolved, symbol));
+        let symbol = |name: Name| resolved.symbol_at(id, name).map(|symbol| canonical_symbol(resolved, symbol));
         for (entity, shape) in statement.kind.shapes() {
             let Some(symbol) = symbol(entity.name.name) else { continue };
             let array = resolved.symbol(symbol);
@@ -152,7 +152,7 @@ fn written_bounds(tree: &Tree, resolved: &Resolved) -> FxHashMap<ArrayKey, Vec<O
                 shape.dimensions.iter().enumerate().map(range).collect(),
             );
         }
-        let StatementKind::Allocate { objects, .. } = statement.kind.executed() else { continue };
+        let StatementKind::Allocate { objects, .. } = statement.kind.executed_statement() else { continue };
         for parts in objects.iter().map(|object| &object.parts) {
             if let Some(symbol) = parts.first().and_then(|first| symbol(first.name.name))
                 && let Some(list) = parts.last().and_then(|last| last.lists.first())
@@ -166,12 +166,15 @@ fn written_bounds(tree: &Tree, resolved: &Resolved) -> FxHashMap<ArrayKey, Vec<O
 
 fn declared_range(dimension: &DimensionSpec) -> Option<WrittenRange> {
     let DimensionSpec::Explicit(lower, upper) = dimension else { return None };
-    Some((lower.as_ref().map_or(Shifted::literal(1), Shifted::new), Shifted::new(upper)))
+    Some((lower.as_ref().map_or(ShiftedExpression::literal(1), ShiftedExpression::new), ShiftedExpression::new(upper)))
 }
 
 fn allocated_range(dimension: &Argument) -> Option<WrittenRange> {
     if let ArgumentValue::Section(section) = &dimension.value {
-        return Some((Shifted::new(section.lower.as_ref()?), Shifted::new(section.upper.as_ref()?)));
+        return Some((
+            ShiftedExpression::new(section.lower.as_ref()?),
+            ShiftedExpression::new(section.upper.as_ref()?),
+        ));
     }
-    Some((Shifted::literal(1), Shifted::new(dimension.expression()?)))
+    Some((ShiftedExpression::literal(1), ShiftedExpression::new(dimension.expression()?)))
 }

@@ -12,11 +12,11 @@ use camfort_syntax::intrinsics::{self, IntrinsicClass};
 use camfort_syntax::visit::Access;
 use camfort_syntax::{Argument, ArgumentValue, ConstructKind, Expression, Reference, StatementId, StatementKind};
 
-use super::file::SlipSite;
-use super::forms::{Shifted, as_name, last_subscripts};
+use super::file::SuspectToken;
+use super::forms::{ShiftedExpression, as_name, last_subscripts};
 use super::reasons::LoopReason;
 use super::rules::{LOOP_REPEATS_ASSIGNMENT, WHOLE_ARRAY_IN_LOOP};
-use super::unit::{CountedLoop, LoopUnit, span_of};
+use super::unit::{CountedLoop, LoopUnit, reference_span};
 use crate::context::{Mention, MentionContext};
 
 /// The maximum number of references to the target that are examined in one loop.
@@ -45,7 +45,7 @@ pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
     let assigned = unit.mentions.all().iter().filter(|mention| mention.access == Access::Assigned);
     let stores = assigned.filter_map(|mention| LoopStore::new(unit, mention));
     let mut findings: Vec<Finding> =
-        stores.filter_map(|store| store.whole_array().or_else(|| store.repeated_element())).collect();
+        stores.filter_map(|store| store.whole_array_finding().or_else(|| store.repeated_element_finding())).collect();
     // The stores that ignore the variable of one loop have one cause.
     findings.dedup_by(|next, first| {
         let cause = |finding: &Finding| {
@@ -73,11 +73,11 @@ impl<'u, 't> LoopStore<'u, 't> {
             return None;
         }
         let (id, kind) = (unit.flow.statements[position], &unit.statement(position).kind);
-        let StatementKind::Assignment { target, value } = kind.executed() else { return None };
+        let StatementKind::Assignment { target, value } = kind.executed_statement() else { return None };
         let variable = file.resolved.symbol(mention.symbol);
         let is_masked =
             file.tree.is_masked(id) || matches!(kind, StatementKind::Where { .. } | StatementKind::Forall { .. });
-        let is_aliased = variable.equivalenced || !matches!(variable.kind, SymbolKind::Variable);
+        let is_aliased = variable.is_equivalenced || !matches!(variable.kind, SymbolKind::Variable);
         if is_masked || is_aliased || target.parts.iter().any(|part| part.image.is_some() || part.lists.len() > 1) {
             return None;
         }
@@ -94,19 +94,21 @@ impl<'u, 't> LoopStore<'u, 't> {
     }
 
     /// Returns the references in the subscripts on the left side of the assignment.
-    fn in_target(&self) -> impl Iterator<Item = &Mention<'t>> {
-        let span = span_of(self.target);
-        let mentions = self.unit.mentions.at(self.position).iter();
-        mentions.filter(move |mention| mention.access != Access::Assigned && span.encloses(span_of(mention.reference)))
+    fn target_mentions(&self) -> impl Iterator<Item = &Mention<'t>> {
+        let span = reference_span(self.target);
+        let mentions = self.unit.mentions.in_statement(self.position).iter();
+        mentions.filter(move |mention| {
+            mention.access != Access::Assigned && span.encloses(reference_span(mention.reference))
+        })
     }
 
     /// Returns the references on the right side of the assignment.
-    fn in_value(&self) -> impl Iterator<Item = &Mention<'t>> {
+    fn value_mentions(&self) -> impl Iterator<Item = &Mention<'t>> {
         self.unit
             .mentions
-            .at(self.position)
+            .in_statement(self.position)
             .iter()
-            .filter(|mention| self.value.span.encloses(span_of(mention.reference)))
+            .filter(|mention| self.value.span.encloses(reference_span(mention.reference)))
     }
 
     /// Tests whether a reference has the same values in every iteration of a loop. The variable of an inner loop counts
@@ -117,7 +119,7 @@ impl<'u, 't> LoopStore<'u, 't> {
         let mut inner = unit.loops_around(self.position).take_while(|inner| inner.id != do_loop.id);
         match inner.find(|inner| inner.symbol == mention.symbol) {
             Some(inner) => {
-                let header = unit.mentions.at(unit.flow.loops.loops[inner.id].first);
+                let header = unit.mentions.in_statement(unit.flow.loops.loops[inner.id].first_position);
                 header.iter().all(|operand| operand.access == Access::DoVariable || is_fixed(operand))
             }
             None => is_fixed(mention),
@@ -128,18 +130,18 @@ impl<'u, 't> LoopStore<'u, 't> {
     /// first.
     fn overwriting_loops(&self) -> impl Iterator<Item = &CountedLoop<'t>> {
         self.unit.loops_around(self.position).filter(|do_loop| {
-            let last = self.unit.flow.loops.loops[do_loop.id].last;
+            let last = self.unit.flow.loops.loops[do_loop.id].last_statement;
             let names = [do_loop.variable.name, self.target.parts[self.part].name.name];
-            self.in_target().all(|mention| self.is_invariant(mention, do_loop))
+            self.target_mentions().all(|mention| self.is_invariant(mention, do_loop))
                 && !self.unit.is_left_early(do_loop.id)
-                && Shifted::new(do_loop.start) != Shifted::new(do_loop.limit)
-                && !names.iter().any(|&name| self.unit.file.hidden.may_hide(name, do_loop.header, last))
+                && ShiftedExpression::new(do_loop.start) != ShiftedExpression::new(do_loop.limit)
+                && !names.iter().any(|&name| self.unit.file.hidden_text.may_hide(name, do_loop.header, last))
         })
     }
 
     /// Returns the other references to the target array in a loop; `None` if there are too many.
     fn other_references(&self, do_loop: &CountedLoop<'_>) -> Option<Vec<&Mention<'t>>> {
-        let mentions = self.unit.mentions.within(&self.array, self.unit.body(do_loop.id));
+        let mentions = self.unit.mentions.references_within(&self.array, self.unit.body(do_loop.id));
         let other_mentions: Vec<_> =
             mentions.filter(|mention| !std::ptr::eq(mention.reference, self.target)).take(MAX_REFERENCES).collect();
         (!limits::reached!(MAX_REFERENCES, other_mentions.len() == MAX_REFERENCES)).then_some(other_mentions)
@@ -148,7 +150,7 @@ impl<'u, 't> LoopStore<'u, 't> {
     /// Tests whether a procedure that a loop calls may read the target.
     fn may_be_read_by_callee(&self, do_loop: &CountedLoop<'_>) -> bool {
         let (unit, body) = (self.unit, self.unit.body(do_loop.id));
-        let is_visible = !unit.is_private(self.array.symbol) || unit.has_internal;
+        let is_visible = !unit.is_private(self.array.symbol) || unit.has_internal_procedures;
         unit.mentions.has_parent_within(&self.array, body.clone()) || unit.has_calls(body) && is_visible
     }
 
@@ -166,19 +168,19 @@ impl<'u, 't> LoopStore<'u, 't> {
     }
 
     /// Tests whether a reference to the target array has the variable of a loop as its subscript in a dimension.
-    fn is_at_counter(&self, mention: &Mention<'_>, do_loop: &CountedLoop<'_>, dimension: usize) -> bool {
+    fn is_indexed_by_counter(&self, mention: &Mention<'_>, do_loop: &CountedLoop<'_>, dimension: usize) -> bool {
         let list = mention.reference.parts[self.part].lists.first();
         let subscript = list.and_then(|list| list.items.get(dimension)?.expression());
-        subscript.is_some_and(|subscript| Shifted::new(subscript).name == Some(do_loop.variable.name))
+        subscript.is_some_and(|subscript| ShiftedExpression::new(subscript).name == Some(do_loop.variable.name))
     }
 
     fn is_subscript_in_value(&self, do_loop: &CountedLoop<'_>) -> bool {
-        self.in_value()
+        self.value_mentions()
             .any(|mention| mention.symbol == do_loop.symbol && matches!(mention.context, MentionContext::Subscript(_)))
     }
 
-    fn varies(&self, do_loop: &CountedLoop<'_>) -> bool {
-        !self.in_value().all(|mention| self.is_invariant(mention, do_loop))
+    fn value_varies(&self, do_loop: &CountedLoop<'_>) -> bool {
+        !self.value_mentions().all(|mention| self.is_invariant(mention, do_loop))
     }
 
     /// Tests whether the right side of the assignment is known to be a scalar.
@@ -200,12 +202,15 @@ impl<'u, 't> LoopStore<'u, 't> {
                 | PartClass::Constant => false,
             })
         };
-        if self.in_value().any(|mention| file.resolved.doubt(file.tree, self.id, mention.reference).is_some()) {
+        if self
+            .value_mentions()
+            .any(|mention| file.resolved.unknown_reason(file.tree, self.id, mention.reference).is_some())
+        {
             return false;
         }
         match file.resolved.rank(file.tree, self.id, self.value) {
             Some(rank) => rank == 0,
-            None => !self.in_value().any(may_be_array),
+            None => !self.value_mentions().any(may_be_array),
         }
     }
 
@@ -218,24 +223,24 @@ impl<'u, 't> LoopStore<'u, 't> {
         has_same_rank: bool,
     ) -> Option<Vec<LoopReason>> {
         let other_mentions = self.other_references(do_loop)?;
-        let is_element = |mention: &&Mention<'_>| self.is_at_counter(mention, do_loop, dimension);
+        let is_element = |mention: &&Mention<'_>| self.is_indexed_by_counter(mention, do_loop, dimension);
         let is_same_slip = |mention: &&Mention<'_>| {
             mention.access == Access::Assigned && mention.reference.parts[self.part].lists.is_empty()
         };
         let guards = self.guards(do_loop);
         // A test of the loop variable itself, as in `if (i == 1)`, selects one iteration.
         let selects = |mention: &Mention<'_>| {
-            let is_in_condition =
-                mention.position != self.position || span_of(mention.reference).end <= span_of(self.target).start;
+            let is_in_condition = mention.position != self.position
+                || reference_span(mention.reference).end <= reference_span(self.target).start;
             mention.symbol == do_loop.symbol && is_in_condition && matches!(mention.context, MentionContext::Value)
         };
         if !other_mentions.iter().all(|mention| is_element(mention) || is_same_slip(mention))
             || other_mentions.is_empty() && !has_same_rank && self.may_be_read_by_callee(do_loop)
-            || guards.iter().flat_map(|&guard| self.unit.mentions.at(guard)).any(selects)
+            || guards.iter().flat_map(|&guard| self.unit.mentions.in_statement(guard)).any(selects)
         {
             return None;
         }
-        if self.varies(do_loop) || other_mentions.iter().any(|mention| guards.contains(&mention.position)) {
+        if self.value_varies(do_loop) || other_mentions.iter().any(|mention| guards.contains(&mention.position)) {
             return Some(Vec::from_iter(self.records_best(do_loop).then_some(LoopReason::SearchResult)));
         }
         // A constant erases the elements of earlier iterations. If the loop reads the array, it is only work space.
@@ -252,14 +257,15 @@ impl<'u, 't> LoopStore<'u, 't> {
         let is_in_branch = |position| tree.construct_of[unit.flow.statements[position]] == tree.construct_of[self.id];
         let is_update = |store: &Mention<'_>| {
             let is_subscript = |mention: &&Mention<'_>| {
-                mention.access != Access::Assigned && span_of(store.reference).encloses(span_of(mention.reference))
+                mention.access != Access::Assigned
+                    && reference_span(store.reference).encloses(reference_span(mention.reference))
             };
-            let mut subscripts = unit.mentions.at(store.position).iter().filter(is_subscript);
+            let mut subscripts = unit.mentions.in_statement(store.position).iter().filter(is_subscript);
             is_in_branch(store.position) && subscripts.all(|subscript| self.is_invariant(subscript, do_loop))
         };
-        unit.mentions.at(guard).iter().filter(|operand| operand.symbol != self.array.symbol).any(|operand| {
+        unit.mentions.in_statement(guard).iter().filter(|operand| operand.symbol != self.array.symbol).any(|operand| {
             let key = ArrayKey::new(operand.symbol, &operand.reference.parts);
-            let in_loop = unit.mentions.within(&key, unit.body(do_loop.id));
+            let in_loop = unit.mentions.references_within(&key, unit.body(do_loop.id));
             let mut stores = in_loop.filter(|mention| mention.access == Access::Assigned).peekable();
             stores.peek().is_some() && stores.all(is_update)
         })
@@ -267,7 +273,7 @@ impl<'u, 't> LoopStore<'u, 't> {
 
     /// Returns an L003 finding if a scalar is assigned to a whole array or section inside the loops over its
     /// dimensions.
-    fn whole_array(&self) -> Option<Finding> {
+    fn whole_array_finding(&self) -> Option<Finding> {
         let (unit, file) = (self.unit, self.unit.file);
         let is_open = |&index: &usize| {
             self.subscripts.get(index).is_none_or(|subscript| matches!(subscript.value, ArgumentValue::Section(_)))
@@ -288,15 +294,15 @@ impl<'u, 't> LoopStore<'u, 't> {
             .max_by_key(|(_, do_loop)| do_loop.id);
         let (dimension, do_loop) = matched.or_else(|| Some((open[0], *loops.first()?)).filter(|_| has_same_rank))?;
         let reasons = self.whole_array_doubts(do_loop, dimension, has_same_rank)?;
-        let span = span_of(self.target);
+        let span = reference_span(self.target);
         let (target, counter) = (file.quote(self.id, span), file.quote(do_loop.header, do_loop.variable.span));
         let message = format!("All of '{target}' is assigned in every iteration of the loop over '{counter}'");
-        let site = SlipSite { statement: self.id, span, label: "overwrites the elements of the other iterations" };
+        let site = SuspectToken { statement: self.id, span, label: "overwrites the elements of the other iterations" };
         let mut finding = file.finding(&WHOLE_ARRAY_IN_LOOP, reasons, site, message);
-        finding.concerns(&target);
-        finding.concerns(&counter);
+        finding.add_subject(&target);
+        finding.add_subject(&counter);
         file.add_evidence(&mut finding, file.tree.statements[do_loop.header].span, "this loop runs over the array");
-        if let Some(element) = self.element(&loops) {
+        if let Some(element) = self.element_text(&loops) {
             file.suggest(&mut finding, self.id, span, element);
         }
         Some(finding)
@@ -304,7 +310,7 @@ impl<'u, 't> LoopStore<'u, 't> {
 
     /// Returns the text of the target with a loop variable in each dimension that lacks a scalar subscript: `a(i,j)`
     /// for `a(:,j)`. Returns `None` unless exactly one loop fits each such dimension.
-    fn element(&self, loops: &[&CountedLoop<'_>]) -> Option<String> {
+    fn element_text(&self, loops: &[&CountedLoop<'_>]) -> Option<String> {
         let file = self.unit.file;
         let mut subscripts: Vec<String> = Vec::new();
         for dimension in 0..self.rank {
@@ -324,25 +330,28 @@ impl<'u, 't> LoopStore<'u, 't> {
             subscripts.push(text);
         }
         let last = self.target.parts.last().filter(|_| self.part + 1 == self.target.parts.len())?;
-        let name = Span::new(span_of(self.target).start, last.name.span.end);
+        let name = Span::new(reference_span(self.target).start, last.name.span.end);
         Some(format!("{}({})", file.text(self.id, name), subscripts.join(",")))
     }
 
     /// Returns an L002 finding if every iteration of a loop assigns the same element.
-    fn repeated_element(&self) -> Option<Finding> {
+    fn repeated_element_finding(&self) -> Option<Finding> {
         let (unit, file) = (self.unit, self.unit.file);
         let (do_loop, subscript, reasons) = self.overwriting_loops().find_map(|do_loop| {
             let (dimension, subscript) = self.displaced_dimension(do_loop)?;
             Some((do_loop, subscript, self.repetition_doubts(do_loop, dimension)?))
         })?;
         let counter = file.text(do_loop.header, do_loop.variable.span);
-        let target = file.quote(self.id, span_of(self.target));
+        let target = file.quote(self.id, reference_span(self.target));
         let message = format!("Every iteration of the loop over '{counter}' assigns the same element '{target}'");
-        let site =
-            SlipSite { statement: self.id, span: subscript.span, label: &format!("does not depend on '{counter}'") };
+        let site = SuspectToken {
+            statement: self.id,
+            span: subscript.span,
+            label: &format!("does not depend on '{counter}'"),
+        };
         let mut finding = file.finding(&LOOP_REPEATS_ASSIGNMENT, reasons, site, message);
-        finding.concerns(&target);
-        finding.concerns(&counter);
+        finding.add_subject(&target);
+        finding.add_subject(&counter);
         let label = if unit.uses_counter(do_loop) {
             "this loop runs over that dimension"
         } else {
@@ -358,17 +367,17 @@ impl<'u, 't> LoopStore<'u, 't> {
     /// Returns the dimension of the target that the loop variable should probably index, and the subscript written
     /// there. Returns `None` unless exactly one dimension fits.
     fn displaced_dimension(&self, do_loop: &CountedLoop<'_>) -> Option<(usize, &'t Expression)> {
-        let names = || self.subscripts.iter().filter_map(|item| Shifted::new(item.expression()?).name);
+        let names = || self.subscripts.iter().filter_map(|item| ShiftedExpression::new(item.expression()?).name);
         let mut candidates = self.subscripts.iter().enumerate().filter_map(|(dimension, item)| {
             let subscript = item.expression()?;
-            let index = Shifted::new(subscript);
+            let index = ShiftedExpression::new(subscript);
             // A dimension that has a loop variable of its own is not displaced, unless that variable occurs twice.
             let has_own_counter = index.name.is_some_and(|name| {
                 self.unit.is_active_counter(self.position, name)
                     && names().filter(|&other_name| other_name == name).count() == 1
             });
-            let is_bound =
-                as_name(subscript).is_some() && [do_loop.start, do_loop.limit].map(Shifted::new).contains(&index);
+            let is_bound = as_name(subscript).is_some()
+                && [do_loop.start, do_loop.limit].map(ShiftedExpression::new).contains(&index);
             let is_candidate =
                 self.unit.runs_over(do_loop, &self.array, dimension) || is_bound && !self.unit.uses_counter(do_loop);
             (is_candidate && !has_own_counter).then_some((dimension, subscript))
@@ -387,17 +396,17 @@ impl<'u, 't> LoopStore<'u, 't> {
         if !unit.uses_counter(do_loop) {
             // If the body lists the elements of the dimension one by one, the loop is only redundant.
             let slot = |reference: &Reference| {
-                reference.parts[self.part].lists.first()?.items.get(dimension)?.expression().map(Shifted::new)
+                reference.parts[self.part].lists.first()?.items.get(dimension)?.expression().map(ShiftedExpression::new)
             };
             let assigns_same_element = |mention: &&Mention<'_>| {
                 mention.access == Access::Assigned && slot(mention.reference) == slot(self.target)
             };
-            let is_idle = !self.varies(do_loop) && !unit.has_calls(unit.body(do_loop.id));
+            let is_idle = !self.value_varies(do_loop) && !unit.has_calls(unit.body(do_loop.id));
             return (is_idle && other_mentions.iter().all(assigns_same_element)).then(Vec::new);
         }
         // The value belongs to this iteration, and the next iteration overwrites it before anything reads it.
-        let is_lost = self.varies(do_loop)
-            && other_mentions.iter().all(|mention| self.is_at_counter(mention, do_loop, dimension));
+        let is_lost = self.value_varies(do_loop)
+            && other_mentions.iter().all(|mention| self.is_indexed_by_counter(mention, do_loop, dimension));
         let may_keep_last = !other_mentions.is_empty() && !self.is_subscript_in_value(do_loop);
         let reason = may_keep_last.then_some(LoopReason::KeepsLastValue);
         (is_lost && self.guards(do_loop).is_empty()).then(|| Vec::from_iter(reason))

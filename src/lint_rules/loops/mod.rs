@@ -44,9 +44,9 @@ pub struct Loops;
 
 impl Family for Loops {
     fn rules(&self) -> &'static [&'static Rule] {
-        static OWN: LazyLock<Vec<&Rule>> =
+        static OWN_RULES: LazyLock<Vec<&Rule>> =
             LazyLock::new(|| RULES.iter().copied().filter(|&rule| *rule != SWAPPED_ARGUMENTS).collect());
-        &OWN
+        &OWN_RULES
     }
 
     fn check(&self, context: &FileContext<'_>) -> Vec<Finding> {

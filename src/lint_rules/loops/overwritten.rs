@@ -7,11 +7,11 @@ use camfort_semantics::values::ArrayKey;
 use camfort_syntax::visit::Access;
 use camfort_syntax::{Expression, ExpressionKind, StatementId, StatementKind, Tree};
 
-use super::file::SlipSite;
-use super::forms::{Shifted, designator_form, form, last_subscripts, terms, unparenthesised};
+use super::file::SuspectToken;
+use super::forms::{ShiftedExpression, designator_form, form, last_subscripts, terms, unparenthesised};
 use super::reasons::LoopReason;
 use super::rules::OVERWRITTEN_VALUE;
-use super::unit::{LoopUnit, span_of};
+use super::unit::{LoopUnit, reference_span};
 use crate::context::Mention;
 
 /// The maximum distance, in statements, between the two assignments.
@@ -46,30 +46,31 @@ fn overwriting_store<'u, 't>(unit: &'u LoopUnit<'_, 't>, first: &Mention<'t>) ->
     let (file, flow) = (unit.file, &unit.flow);
     plain_value(unit, first.position)?;
     let key = ArrayKey::new(first.symbol, &first.reference.parts);
-    let second = unit.mentions.within(&key, first.position + 1..=first.position + MAX_DISTANCE).find(|next| {
-        next.access != Access::Assigned || designator_form(next.reference) == designator_form(first.reference)
-    })?;
+    let second =
+        unit.mentions.references_within(&key, first.position + 1..=first.position + MAX_DISTANCE).find(|next| {
+            next.access != Access::Assigned || designator_form(next.reference) == designator_form(first.reference)
+        })?;
     let (start, end) = (flow.statements[first.position], flow.statements[second.position]);
     let range = first.position + 1..=second.position;
     let variable = file.resolved.symbol(first.symbol);
     let classes = file.resolved.classify(file.tree, start, first.reference);
-    if unit.mentions.within(&key, range.clone()).any(|mention| mention.access != Access::Assigned)
+    if unit.mentions.references_within(&key, range.clone()).any(|mention| mention.access != Access::Assigned)
         || unit.mentions.has_parent_within(&key, range.clone())
         || key.components.is_empty() && !classes.iter().any(|class| matches!(class, PartClass::Array { .. }))
-        || variable.equivalenced
+        || variable.is_equivalenced
         || variable.is_volatile
         || !matches!(variable.kind, SymbolKind::Variable)
         || flow.control.block_of[first.position] != flow.control.block_of[second.position]
-        || file.hidden.may_hide(variable.name, start, end)
+        || file.hidden_text.may_hide(variable.name, start, end)
         || has_directive_between(file.tree, start, end)
-        || file.leaves_conditional(span_of(first.reference), span_of(second.reference))
+        || file.leaves_conditional(reference_span(first.reference), reference_span(second.reference))
     {
         return None;
     }
-    let target = span_of(first.reference);
+    let target = reference_span(first.reference);
     let in_subscripts = |symbol| {
-        let mut mentions = unit.mentions.at(first.position).iter().skip(1);
-        mentions.any(|mention| mention.symbol == symbol && target.encloses(span_of(mention.reference)))
+        let mut mentions = unit.mentions.in_statement(first.position).iter().skip(1);
+        mentions.any(|mention| mention.symbol == symbol && target.encloses(reference_span(mention.reference)))
     };
     let may_alias = variable.is_pointer || variable.is_target;
     let names_parent =
@@ -88,7 +89,7 @@ fn overwriting_store<'u, 't>(unit: &'u LoopUnit<'_, 't>, first: &Mention<'t>) ->
                 && in_subscripts(mention.symbol)
     };
     let is_transparent = |position: FlowPosition| {
-        plain_value(unit, position).is_some() && !unit.mentions.at(position).iter().any(interferes)
+        plain_value(unit, position).is_some() && !unit.mentions.in_statement(position).iter().any(interferes)
     };
     (range.start().index()..=range.end().index()).map(FlowPosition::new).all(is_transparent).then_some(second)
 }
@@ -118,12 +119,12 @@ fn finding(unit: &LoopUnit<'_, '_>, first: &Mention<'_>, second: &Mention<'_>, i
         Some(_) if !has_fixed_slot(unit, first) => Some(LoopReason::NoConstantSubscript),
         Some(_) => is_fill.then_some(LoopReason::DefaultValue),
     };
-    let span = span_of(second.reference);
+    let span = reference_span(second.reference);
     let target = file.quote(statement, span);
     let message = format!("'{target}' is assigned again before its value is used");
-    let site = SlipSite { statement, span, label: "overwritten here" };
+    let site = SuspectToken { statement, span, label: "overwritten here" };
     let mut finding = file.finding(&OVERWRITTEN_VALUE, reason, site, message);
-    finding.concerns(&target);
+    finding.add_subject(&target);
     file.add_evidence(&mut finding, unit.statement(first.position).span, "this value is never used");
     Some(finding)
 }
@@ -182,8 +183,11 @@ fn is_default(unit: &LoopUnit<'_, '_>, target: &Mention<'_>, value: &Expression)
             SymbolKind::Variable | SymbolKind::AssociateName { .. }
         )
     };
-    let mut in_value =
-        unit.mentions.at(target.position).iter().filter(|mention| value.span.encloses(span_of(mention.reference)));
+    let mut in_value = unit
+        .mentions
+        .in_statement(target.position)
+        .iter()
+        .filter(|mention| value.span.encloses(reference_span(mention.reference)));
     matches!(terms(value)[..], [(_, Expression { kind: ExpressionKind::Literal(_), .. })]) || in_value.all(is_constant)
 }
 
@@ -194,6 +198,7 @@ fn has_fixed_slot(unit: &LoopUnit<'_, '_>, target: &Mention<'_>) -> bool {
     let mut subscripts = items.iter().filter_map(|item| item.expression());
     target.reference.parts.len() > 1 && target.reference.arguments().next().is_none()
         || subscripts.any(|subscript| {
-            Shifted::new(subscript).base.is_none() || file.resolved.constant(file.tree, id, subscript).is_some()
+            ShiftedExpression::new(subscript).base.is_none()
+                || file.resolved.integer_constant(file.tree, id, subscript).is_some()
         })
 }

@@ -9,8 +9,8 @@ use camfort_syntax::visit::Access;
 use camfort_syntax::{DoControl, Expression, StatementKind};
 use rustc_hash::FxHashMap;
 
-use super::file::{LoopFile, SlipSite, WrittenRange};
-use super::forms::{ExpressionForm, Shifted, as_reference, terms};
+use super::file::{LoopFile, SuspectToken, WrittenRange};
+use super::forms::{ExpressionForm, ShiftedExpression, as_reference, terms};
 use super::overwritten::{is_renamed_formula, plain_value};
 use super::reasons::LoopReason;
 use super::rules::SUSPICIOUS_LOOP_RANGE;
@@ -18,7 +18,7 @@ use super::unit::{CountedLoop, LoopUnit};
 use crate::context::{Mention, MentionContext, SubscriptSite};
 
 /// The largest literal that is taken to be a lower bound, as `1` is in `do k = n, 1`.
-const MAX_LOW_END: i64 = 2;
+const MAX_LITERAL_LOWER_BOUND: i64 = 2;
 /// The maximum number of references that are examined for a loop with one iteration.
 const MAX_REFERENCES: usize = 64;
 
@@ -37,8 +37,10 @@ impl RangeCounts {
             else {
                 return None;
             };
-            let step = step.as_deref().map_or(Shifted::literal(1), Shifted::new);
-            step.base.is_none().then(|| ascending((Shifted::new(lower), Shifted::new(upper)), step.offset))
+            let step = step.as_deref().map_or(ShiftedExpression::literal(1), ShiftedExpression::new);
+            step.base
+                .is_none()
+                .then(|| ascending_range((ShiftedExpression::new(lower), ShiftedExpression::new(upper)), step.offset))
         });
         let mut counts = FxHashMap::default();
         for (low, high) in loops.chain(file.all_bounds()) {
@@ -47,13 +49,13 @@ impl RangeCounts {
         RangeCounts(counts)
     }
 
-    fn count(&self, low: Shifted, high: Shifted) -> usize {
+    fn count(&self, low: ShiftedExpression, high: ShiftedExpression) -> usize {
         self.0.get(&(low.base, high.base)).copied().unwrap_or(0)
     }
 }
 
 /// Returns the start and limit of a loop as lower and upper bound: they are swapped if the step is negative.
-fn ascending((start, limit): WrittenRange, step: i64) -> WrittenRange {
+fn ascending_range((start, limit): WrittenRange, step: i64) -> WrittenRange {
     if step < 0 { (limit, start) } else { (start, limit) }
 }
 
@@ -62,16 +64,16 @@ pub(super) fn findings(unit: &LoopUnit<'_, '_>, counts: &RangeCounts) -> Vec<Fin
     let loops = unit.counted_loops().filter(|do_loop| !unit.file.tree.is_from_macro(do_loop.header));
     let check = |do_loop| {
         misplaced_step(unit, do_loop)
-            .or_else(|| reversed(unit, do_loop, counts))
+            .or_else(|| reversed_range(unit, do_loop, counts))
             .map(|finding| Finding { skipped_code: body_location(unit, do_loop), ..finding })
-            .or_else(|| single_point(unit, do_loop))
+            .or_else(|| single_iteration(unit, do_loop))
     };
     loops.filter_map(check).collect()
 }
 
 /// Returns the location of a loop without its DO statement, unless the loop ends in another file.
 fn body_location(unit: &LoopUnit<'_, '_>, do_loop: &CountedLoop<'_>) -> Option<Location> {
-    let ends = [do_loop.header, unit.flow.loops.loops[do_loop.id].last];
+    let ends = [do_loop.header, unit.flow.loops.loops[do_loop.id].last_statement];
     let [header, last] = ends.map(|id| unit.file.location(unit.file.tree.statements[id].span));
     (header.path == last.path).then_some(Location { start: header.end, ..last })
 }
@@ -83,12 +85,15 @@ fn range_span(do_loop: &CountedLoop<'_>) -> Span {
 /// Finds a loop whose limit and step are swapped, as in `do k = n, -1, 1`.
 fn misplaced_step(unit: &LoopUnit<'_, '_>, do_loop: &CountedLoop<'_>) -> Option<Finding> {
     let (file, id, step) = (unit.file, do_loop.header, do_loop.step?);
-    let start = Shifted::new(do_loop.start);
+    let start = ShiftedExpression::new(do_loop.start);
     let is_size = start.name.is_some() || start.base.is_none() && start.offset > 0;
-    if !is_size || Shifted::new(do_loop.limit) != Shifted::literal(-1) || Shifted::new(step) != Shifted::literal(1) {
+    if !is_size
+        || ShiftedExpression::new(do_loop.limit) != ShiftedExpression::literal(-1)
+        || ShiftedExpression::new(step) != ShiftedExpression::literal(1)
+    {
         return None;
     }
-    let site = SlipSite { statement: id, span: range_span(do_loop), label: "counts up to -1" };
+    let site = SuspectToken { statement: id, span: range_span(do_loop), label: "counts up to -1" };
     let message = "The step and the last value of the loop seem to be exchanged".to_owned();
     let mut finding = file.finding(&SUSPICIOUS_LOOP_RANGE, None, site, message);
     file.suggest(&mut finding, id, range_span(do_loop), format!("{}, 1, -1", file.text(id, do_loop.start.span)));
@@ -98,19 +103,20 @@ fn misplaced_step(unit: &LoopUnit<'_, '_>, do_loop: &CountedLoop<'_>) -> Option<
 /// Returns the limit and the size of a negative step, if the comma between them seems to be lost: `do k = n, 2 -1`.
 fn lost_comma<'t>(file: &LoopFile<'_>, do_loop: &CountedLoop<'t>) -> Option<(&'t Expression, i64)> {
     let [(false, limit), (true, step)] = terms(do_loop.limit)[..] else { return None };
-    let Shifted { base: None, offset: size, .. } = Shifted::new(step) else { return None };
+    let ShiftedExpression { base: None, offset: size, .. } = ShiftedExpression::new(step) else { return None };
     let is_apart = || file.text(do_loop.header, do_loop.limit.span).ends_with(" -1");
-    (do_loop.step.is_none() && (Shifted::new(limit).base.is_none() || is_apart())).then_some((limit, size))
+    (do_loop.step.is_none() && (ShiftedExpression::new(limit).base.is_none() || is_apart())).then_some((limit, size))
 }
 
 /// Finds a loop whose bounds are in the wrong order for its step, as in `do k = n, 1` and `do k = 1, n, -1`.
-fn reversed(unit: &LoopUnit<'_, '_>, do_loop: &CountedLoop<'_>, counts: &RangeCounts) -> Option<Finding> {
+fn reversed_range(unit: &LoopUnit<'_, '_>, do_loop: &CountedLoop<'_>, counts: &RangeCounts) -> Option<Finding> {
     let (file, id) = (unit.file, do_loop.header);
-    let step = do_loop.step.map_or(Shifted::literal(1), Shifted::new);
+    let step = do_loop.step.map_or(ShiftedExpression::literal(1), ShiftedExpression::new);
     let (last, size) = lost_comma(file, do_loop).unwrap_or((do_loop.limit, 1));
-    let (low, high) = ascending((Shifted::new(do_loop.start), Shifted::new(last)), step.offset);
-    let position = unit.flow.loops.loops[do_loop.id].first;
-    let is_counter = |bound: Shifted| bound.name.is_some_and(|name| unit.is_active_counter(position, name));
+    let (low, high) =
+        ascending_range((ShiftedExpression::new(do_loop.start), ShiftedExpression::new(last)), step.offset);
+    let position = unit.flow.loops.loops[do_loop.id].first_position;
+    let is_counter = |bound: ShiftedExpression| bound.name.is_some_and(|name| unit.is_active_counter(position, name));
     if step.base.is_some() || is_counter(low) || is_counter(high) {
         return None;
     }
@@ -119,7 +125,7 @@ fn reversed(unit: &LoopUnit<'_, '_>, do_loop: &CountedLoop<'_>, counts: &RangeCo
         (None, None) if low.offset > high.offset && high.offset > 0 => None,
         _ if low.base == high.base && low.offset > high.offset => Some(LoopReason::DisabledLoop),
         _ if low.base == high.base || low.offset > 0 || high.offset < 0 => return None,
-        (Some(_), None) if high.offset <= MAX_LOW_END && opposite >= same_order_count => None,
+        (Some(_), None) if high.offset <= MAX_LITERAL_LOWER_BOUND && opposite >= same_order_count => None,
         (Some(_), None) if high.offset == 1 && low.name.is_some() && opposite == 0 => Some(LoopReason::NoOppositeRange),
         (Some(_), Some(_)) if opposite >= 3 * same_order_count => None,
         _ => return None,
@@ -128,12 +134,12 @@ fn reversed(unit: &LoopUnit<'_, '_>, do_loop: &CountedLoop<'_>, counts: &RangeCo
     let (direction, label) =
         if step.offset < 0 { ("down", "the step is negative") } else { ("up", "the step is positive") };
     let message = format!("The loop counts {direction} from '{start}' to '{limit}', so its body is probably skipped");
-    let site = SlipSite { statement: id, span: range_span(do_loop), label };
+    let site = SuspectToken { statement: id, span: range_span(do_loop), label };
     let mut finding = file.finding(&SUSPICIOUS_LOOP_RANGE, reason, site, message);
-    finding.concerns(&start);
-    finding.concerns(&limit);
+    finding.add_subject(&start);
+    finding.add_subject(&limit);
     if low.base != high.base && opposite > 0 {
-        finding.remark(format!(
+        finding.add_remark(format!(
             "These bounds have the opposite order in {} of this file",
             counted_noun(opposite, "other range")
         ));
@@ -162,14 +168,14 @@ fn wider_twin<'u, 't>(unit: &'u LoopUnit<'_, 't>, do_loop: &CountedLoop<'_>) -> 
         values.is_some_and(|(own_value, other_value)| is_renamed_formula(own_value, other_value))
             && unit
                 .mentions
-                .within(&key, unit.all_positions())
+                .references_within(&key, unit.all_positions())
                 .all(|mention| mention.is_read() || mention.position == own_store.position)
     };
     let (own_stores, bound, header) =
-        (stores(do_loop), Shifted::new(do_loop.start), unit.flow.loops.loops[do_loop.id].first);
+        (stores(do_loop), ShiftedExpression::new(do_loop.start), unit.flow.loops.loops[do_loop.id].first_position);
     let nearby = header.index().saturating_sub(MAX_TWIN_DISTANCE)..header.index() + MAX_TWIN_DISTANCE;
     nearby.filter_map(|position| unit.loop_at(FlowPosition::new(position))).find(|other_loop| {
-        (Shifted::new(other_loop.start) == bound) != (Shifted::new(other_loop.limit) == bound)
+        (ShiftedExpression::new(other_loop.start) == bound) != (ShiftedExpression::new(other_loop.limit) == bound)
             && !own_stores.is_empty()
             && own_stores.len() == stores(other_loop).len()
             && own_stores.iter().zip(stores(other_loop)).all(is_copy)
@@ -179,10 +185,10 @@ fn wider_twin<'u, 't>(unit: &'u LoopUnit<'_, 't>, do_loop: &CountedLoop<'_>) -> 
 /// Finds `do j = je, je` if no other code fills the array and the indexed dimension has more than one element.
 ///
 /// A loop over one boundary row is common, but then the unit also treats the other rows, or copies from them.
-fn single_point(unit: &LoopUnit<'_, '_>, do_loop: &CountedLoop<'_>) -> Option<Finding> {
-    let (file, id, bound) = (unit.file, do_loop.header, Shifted::new(do_loop.start));
+fn single_iteration(unit: &LoopUnit<'_, '_>, do_loop: &CountedLoop<'_>) -> Option<Finding> {
+    let (file, id, bound) = (unit.file, do_loop.header, ShiftedExpression::new(do_loop.start));
     if as_reference(do_loop.start).is_none_or(|reference| reference.arguments().next().is_some())
-        || bound != Shifted::new(do_loop.limit)
+        || bound != ShiftedExpression::new(do_loop.limit)
     {
         return None;
     }
@@ -190,7 +196,7 @@ fn single_point(unit: &LoopUnit<'_, '_>, do_loop: &CountedLoop<'_>) -> Option<Fi
     let counter = ArrayKey { symbol: do_loop.symbol, components: Vec::new() };
     let fills_one_row = |site: &SubscriptSite<'_>| {
         let key = site.key();
-        let mut mentions = unit.mentions.within(&key, unit.all_positions());
+        let mut mentions = unit.mentions.references_within(&key, unit.all_positions());
         file.bounds(&key, site.dimension)
             .is_some_and(|(lower, upper)| lower != upper && [lower, upper].contains(&bound))
             && mentions
@@ -201,20 +207,21 @@ fn single_point(unit: &LoopUnit<'_, '_>, do_loop: &CountedLoop<'_>) -> Option<Fi
     };
     let leaves_rest_unset = unit
         .mentions
-        .within(&counter, body.clone())
+        .references_within(&counter, body.clone())
         .take(MAX_REFERENCES)
         .any(|mention| matches!(&mention.context, MentionContext::Subscript(site) if fills_one_row(site)));
     let twin = wider_twin(unit, do_loop);
     let reason = (!leaves_rest_unset && twin.is_none()).then_some(LoopReason::BoundaryRow);
     let start = file.quote(id, do_loop.start.span);
     let message = format!("The loop starts and ends at '{start}'");
-    let site = SlipSite { statement: id, span: range_span(do_loop), label: "only one iteration" };
+    let site = SuspectToken { statement: id, span: range_span(do_loop), label: "only one iteration" };
     let mut finding = file.finding(&SUSPICIOUS_LOOP_RANGE, reason, site, message);
-    finding.concerns(&start);
+    finding.add_subject(&start);
     if let Some(twin) = twin {
         file.add_evidence(&mut finding, range_span(twin), "the same formula for another array has this range");
     } else if leaves_rest_unset {
-        finding.remark("The loop fills only part of an array, and nothing else in this program unit assigns the rest");
+        finding
+            .add_remark("The loop fills only part of an array, and nothing else in this program unit assigns the rest");
     }
     Some(finding)
 }

@@ -15,20 +15,20 @@ use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{Name, StatementKind};
 use rustc_hash::FxHashSet;
 
-use super::file::SlipSite;
-use super::forms::{Shifted, as_name};
+use super::file::SuspectToken;
+use super::forms::{ShiftedExpression, as_name};
 use super::reasons::LoopReason;
 use super::rules::STALE_LOOP_VARIABLE;
-use super::unit::{CountedLoop, LoopUnit, span_of};
+use super::unit::{CountedLoop, LoopUnit, reference_span};
 use crate::context::{Mention, MentionContext, SubscriptSite};
 
 /// The maximum number of reaching definitions that are examined for one read.
 pub(super) const MAX_DEFINITIONS: usize = 64;
 /// The maximum number of further statements that a finding points at.
-const MAX_LISTED: usize = 8;
+const MAX_CITED_STATEMENTS: usize = 8;
 /// The maximum distance, in statements, between a loop and a later statement that deliberately uses the final value of
 /// the loop variable.
-const MAX_EPILOGUE: usize = 20;
+const MAX_EPILOGUE_DISTANCE: usize = 20;
 
 /// The origin of a value that the program probably did not mean to read.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -55,17 +55,20 @@ pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
     let mut groups: BTreeMap<(SymbolId, StaleSource), Vec<Mention<'_>>> = BTreeMap::new();
     for (index, usage) in unit.flow.effects.uses.iter().enumerate() {
         let symbol = unit.flow.effects.variables.symbol(usage.variable);
-        let is_candidate = counters.contains(&symbol) || unit.flow.values.of_use[index].is_none();
+        let is_candidate = counters.contains(&symbol) || unit.flow.values.value_by_use[index].is_none();
         if is_candidate && let Some(source) = stale_source(unit, index, symbol, initialised.contains(&symbol)) {
             let key = ArrayKey { symbol, components: Vec::new() };
-            let reads = unit.mentions.within(&key, usage.position..=usage.position).filter(|mention| mention.is_read());
+            let reads = unit
+                .mentions
+                .references_within(&key, usage.position..=usage.position)
+                .filter(|mention| mention.is_read());
             groups.entry((symbol, source)).or_default().extend(reads);
         }
     }
     // Undeclared names may be declared elsewhere if several lack a value.
     let is_foreign = |&(symbol, source): &(SymbolId, StaleSource)| {
         source == StaleSource::Unset
-            && unit.file.resolved.symbol(symbol).declared.is_none()
+            && unit.file.resolved.symbol(symbol).declaration_span.is_none()
             && !counters.contains(&symbol)
     };
     if unit.file.tree.is_fragment(unit.flow.unit) {
@@ -80,8 +83,9 @@ pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
     };
     let mut findings: Vec<Finding> = groups.into_iter().filter_map(report).collect();
     // A statement outside a whole loop nest has several stale subscripts, but one cause.
-    findings
-        .sort_by_cached_key(|finding| (finding.location.clone(), Reverse(finding.severity), finding.suspect().clone()));
+    findings.sort_by_cached_key(|finding| {
+        (finding.location.clone(), Reverse(finding.severity), finding.suspect_location().clone())
+    });
     findings.dedup_by(|next, first| {
         let is_same_statement = next.location == first.location;
         if is_same_statement {
@@ -112,11 +116,16 @@ fn stale_source(unit: &LoopUnit<'_, '_>, index: usize, symbol: SymbolId, has_dat
         return None;
     }
     // In `read (*, *) k, a(k)`, the statement sets the subscript before it uses it.
-    if unit.mentions.at(position).iter().any(|mention| mention.symbol == symbol && mention.access == Access::Input) {
+    if unit
+        .mentions
+        .in_statement(position)
+        .iter()
+        .any(|mention| mention.symbol == symbol && mention.access == Access::Input)
+    {
         return None;
     }
     let has_entry_value = has_data || variable.is_dummy || variable.is_saved || !unit.is_private(symbol);
-    if has_entry_value && flow.values.of_use[index].is_none() {
+    if has_entry_value && flow.values.value_by_use[index].is_none() {
         return None;
     }
     let mut headers = Vec::new();
@@ -127,7 +136,7 @@ fn stale_source(unit: &LoopUnit<'_, '_>, index: usize, symbol: SymbolId, has_dat
     for reaching in definitions {
         let definition = flow.effects.definitions[reaching.definition];
         // A procedure must not change the variable of an active loop.
-        let is_call = matches!(definition.kind, DefinitionKind::Called | DefinitionKind::Passed);
+        let is_call = matches!(definition.kind, DefinitionKind::CallArgument | DefinitionKind::FunctionArgument);
         if is_call && unit.is_active_counter(definition.position, variable.name) {
             continue;
         }
@@ -139,7 +148,7 @@ fn stale_source(unit: &LoopUnit<'_, '_>, index: usize, symbol: SymbolId, has_dat
     }
     let last = headers.iter().copied().filter(|&header| header < position).max();
     let first = headers.iter().copied().filter(|&header| header < position).min();
-    if has_entry_value && flow.may_be_entered_with(index)
+    if has_entry_value && flow.may_read_entry_value(index)
         || !unit.is_private(symbol) && unit.has_calls(first?..=position)
     {
         return None;
@@ -152,9 +161,13 @@ fn stale_source(unit: &LoopUnit<'_, '_>, index: usize, symbol: SymbolId, has_dat
         return None;
     }
     // Inside a loop, a later statement of the previous iteration may have set the variable.
-    let end = flow.loops.chain(flow.loops.innermost(position)).last().map_or(position, |id| flow.loops.loops[id].end);
+    let end = flow
+        .loops
+        .self_and_ancestors(flow.loops.innermost(position))
+        .last()
+        .map_or(position, |id| flow.loops.loops[id].last_position);
     let (from, to) = last.map_or((FlowPosition::new(0), end), |header| (header, position));
-    if unit.file.hidden.may_hide(variable.name, flow.statements[from], flow.statements[to]) {
+    if unit.file.hidden_text.may_hide(variable.name, flow.statements[from], flow.statements[to]) {
         return None;
     }
     Some(last.map_or(StaleSource::Unset, StaleSource::Loop))
@@ -163,7 +176,7 @@ fn stale_source(unit: &LoopUnit<'_, '_>, index: usize, symbol: SymbolId, has_dat
 /// Tests whether a statement before a position may define a variable, other than as a loop variable.
 fn is_assigned_before(unit: &LoopUnit<'_, '_>, symbol: SymbolId, position: FlowPosition) -> bool {
     let key = ArrayKey { symbol, components: Vec::new() };
-    let mut earlier = unit.mentions.within(&key, FlowPosition::new(0)..=position);
+    let mut earlier = unit.mentions.references_within(&key, FlowPosition::new(0)..=position);
     earlier.any(|mention| matches!(mention.access, Access::Assigned | Access::Input | Access::Argument))
 }
 
@@ -173,20 +186,20 @@ pub(super) fn subscript_site<'t>(read: &Mention<'t>) -> Option<SubscriptSite<'t>
 
 /// Returns the constant that a subscript adds to a variable, if the subscript has the form `k + constant`.
 pub(super) fn subscript_offset(read: &Mention<'_>) -> Option<i64> {
-    let subscript = Shifted::new(subscript_site(read)?.subscript.expression()?);
+    let subscript = ShiftedExpression::new(subscript_site(read)?.subscript.expression()?);
     subscript.name.map(|_| subscript.offset)
 }
 
 fn unset_finding(unit: &LoopUnit<'_, '_>, reads: &[Mention<'_>]) -> Option<Finding> {
     let suspects: Vec<&Mention<'_>> = reads.iter().filter(|read| subscript_site(read).is_some()).collect();
     let first = suspects.first()?;
-    let (statement, span) = (unit.flow.statements[first.position], span_of(first.reference));
+    let (statement, span) = (unit.flow.statements[first.position], reference_span(first.reference));
     let name = unit.file.quote(statement, span);
     let message = format!("'{name}' is used as a subscript before it is set");
-    let site = SlipSite { statement, span, label: "no loop or assignment gives it a value" };
-    let mut finding = unit.file.finding(&STALE_LOOP_VARIABLE, only_printed(unit, &suspects), site, message);
-    finding.concerns(&name);
-    complete(unit, &mut finding, &suspects);
+    let site = SuspectToken { statement, span, label: "no loop or assignment gives it a value" };
+    let mut finding = unit.file.finding(&STALE_LOOP_VARIABLE, only_printed_reason(unit, &suspects), site, message);
+    finding.add_subject(&name);
+    complete_finding(unit, &mut finding, &suspects);
     Some(finding)
 }
 
@@ -201,55 +214,62 @@ fn stale_finding(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[M
         None => is_own_limit(unit, read) || replaces_counter(unit, finished, read),
     };
     let suspects: Vec<&Mention<'_>> = reads.iter().filter(is_suspect).collect();
-    let out_of_bounds_read = suspects.iter().find(|read| excess(unit, finished, read).is_some_and(|excess| excess > 0));
+    let out_of_bounds_read =
+        suspects.iter().find(|read| excess_over_bound(unit, finished, read).is_some_and(|excess| excess > 0));
     let first = *suspects.first()?;
     let is_evident = out_of_bounds_read.is_some()
         || suspects.iter().any(|read| is_misplaced(read) || replaces_counter(unit, finished, read));
-    let reason =
-        if is_evident { None } else { epilogue(unit, finished, reads).or_else(|| only_printed(unit, &suspects)) };
+    let reason = if is_evident {
+        None
+    } else {
+        epilogue_reason(unit, finished, reads).or_else(|| only_printed_reason(unit, &suspects))
+    };
 
-    let (file, statement, span) = (unit.file, unit.flow.statements[first.position], span_of(first.reference));
+    let (file, statement, span) = (unit.file, unit.flow.statements[first.position], reference_span(first.reference));
     let name = file.quote(statement, span);
     let side = if step > 0 { "above" } else { "below" };
     let label = format!("'{name}' is one {side} '{}' here", file.quote(finished.header, finished.limit.span));
     let message = format!("Loop variable '{name}' is used after its loop has ended");
-    let site = SlipSite { statement, span, label: &label };
+    let site = SuspectToken { statement, span, label: &label };
     let mut finding = file.finding(&STALE_LOOP_VARIABLE, reason, site, message);
-    finding.concerns(&name);
+    finding.add_subject(&name);
     file.add_evidence(
         &mut finding,
         file.tree.statements[finished.header].span,
         "this is the last loop that sets the variable",
     );
     if let Some((read, site)) = out_of_bounds_read.and_then(|read| Some((read, subscript_site(read)?))) {
-        let element = file.quote(unit.flow.statements[read.position], span_of(site.array));
-        finding.remark(format!("'{element}' is outside the bounds of the array"));
+        let element = file.quote(unit.flow.statements[read.position], reference_span(site.array));
+        finding.add_remark(format!("'{element}' is outside the bounds of the array"));
     }
-    complete(unit, &mut finding, &suspects);
+    complete_finding(unit, &mut finding, &suspects);
     Some(finding)
 }
 
 /// Adds labels for the other statements that read the same stale value.
-pub(super) fn cite_others(unit: &LoopUnit<'_, '_>, finding: &mut Finding, suspects: &[&Mention<'_>]) {
+pub(super) fn cite_other_reads(unit: &LoopUnit<'_, '_>, finding: &mut Finding, suspects: &[&Mention<'_>]) {
     let other_statements: Vec<_> =
         suspects.chunk_by(|previous, next| previous.position == next.position).skip(1).collect();
-    for reads in other_statements.iter().take(MAX_LISTED) {
-        unit.file.add_evidence(finding, span_of(reads[0].reference), "also used here");
+    for reads in other_statements.iter().take(MAX_CITED_STATEMENTS) {
+        unit.file.add_evidence(finding, reference_span(reads[0].reference), "also used here");
     }
-    if other_statements.len() > MAX_LISTED {
-        finding.remark(format!("{} more statements use the same value", other_statements.len() - MAX_LISTED));
+    if other_statements.len() > MAX_CITED_STATEMENTS {
+        finding.add_remark(format!(
+            "{} more statements use the same value",
+            other_statements.len() - MAX_CITED_STATEMENTS
+        ));
     }
 }
 
 /// Cites the further reads. If there is only one read, suggests the loop variable that was probably meant.
-fn complete(unit: &LoopUnit<'_, '_>, finding: &mut Finding, suspects: &[&Mention<'_>]) {
-    cite_others(unit, finding, suspects);
+fn complete_finding(unit: &LoopUnit<'_, '_>, finding: &mut Finding, suspects: &[&Mention<'_>]) {
+    cite_other_reads(unit, finding, suspects);
     if let [read] = suspects
         && finding.severity > Severity::Note
         && let Some(do_loop) = intended_counter(unit, read)
     {
         let replacement = unit.file.text(do_loop.header, do_loop.variable.span);
-        unit.file.suggest(finding, unit.flow.statements[read.position], span_of(read.reference), replacement);
+        unit.file.suggest(finding, unit.flow.statements[read.position], reference_span(read.reference), replacement);
     }
 }
 
@@ -265,13 +285,14 @@ fn intended_counter<'u, 't>(unit: &'u LoopUnit<'_, 't>, read: &Mention<'_>) -> O
 
 fn has_subscript(site: &SubscriptSite<'_>, name: Name) -> bool {
     let items = site.array.parts[site.part].lists.iter().flat_map(|list| &list.items);
-    items.filter_map(|item| item.expression()).any(|subscript| Shifted::new(subscript).name == Some(name))
+    items.filter_map(|item| item.expression()).any(|subscript| ShiftedExpression::new(subscript).name == Some(name))
 }
 
 /// Returns the distance by which a subscript exceeds its array's declared bound when it uses the variable of a finished
 /// loop.
-fn excess(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, read: &Mention<'_>) -> Option<i64> {
-    let (site, offset, limit) = (subscript_site(read)?, subscript_offset(read)?, Shifted::new(finished.limit));
+fn excess_over_bound(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, read: &Mention<'_>) -> Option<i64> {
+    let (site, offset, limit) =
+        (subscript_site(read)?, subscript_offset(read)?, ShiftedExpression::new(finished.limit));
     let (lower, upper) = unit.file.bounds(&site.key(), site.dimension)?;
     let in_last_iteration = if finished.increment? > 0 {
         limit.distance_from(upper)?.checked_add(offset)
@@ -287,40 +308,42 @@ fn excess(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, read: &Mention<'_
 /// - a statement assigns the next or the last element, or passes the last element to a procedure;
 /// - a pointer assignment names the next element of an array that the loop has filled;
 /// - or the program uses the final value as a count or a size.
-fn epilogue(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[Mention<'_>]) -> Option<LoopReason> {
-    let (limit, end) = (Shifted::new(finished.limit), unit.flow.loops.loops[finished.id].end);
+fn epilogue_reason(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[Mention<'_>]) -> Option<LoopReason> {
+    let (limit, end) = (ShiftedExpression::new(finished.limit), unit.flow.loops.loops[finished.id].last_position);
     let stops_short = match finished.increment {
         Some(1) => limit.base.is_some() && limit.offset < 0,
         _ => limit.offset > i64::from(limit.base.is_none()),
     };
-    let next = Shifted { offset: limit.offset.saturating_add(finished.increment.unwrap_or(0)), ..limit };
+    let next = ShiftedExpression { offset: limit.offset.saturating_add(finished.increment.unwrap_or(0)), ..limit };
     let is_continuation = |read: &Mention<'_>| {
         let kind = &unit.statement(read.position).kind;
         let is_written_in_loop = |site: &SubscriptSite<'_>| {
             let key = site.key();
-            let mut in_loop = unit.mentions.within(&key, unit.body(finished.id));
+            let mut in_loop = unit.mentions.references_within(&key, unit.body(finished.id));
             in_loop.any(|mention| matches!(mention.access, Access::Assigned | Access::PointerAssigned))
         };
         if matches!(kind, StatementKind::PointerAssignment { .. }) {
             return subscript_site(read).is_some_and(|site| is_written_in_loop(&site));
         }
         let StatementKind::Assignment { target, .. } = kind else {
-            return matches!(kind, StatementKind::Call { .. }) && excess(unit, finished, read) == Some(0);
+            return matches!(kind, StatementKind::Call { .. }) && excess_over_bound(unit, finished, read) == Some(0);
         };
         let is_filled = |site: SubscriptSite<'_>| {
-            std::ptr::eq(target, site.array) && (excess(unit, finished, read) == Some(0) || is_written_in_loop(&site))
+            std::ptr::eq(target, site.array)
+                && (excess_over_bound(unit, finished, read) == Some(0) || is_written_in_loop(&site))
         };
         let mut subscripts = target.arguments().filter_map(|item| item.expression());
-        subscript_site(read).is_some_and(is_filled) || subscripts.any(|subscript| Shifted::new(subscript) == next)
+        subscript_site(read).is_some_and(is_filled)
+            || subscripts.any(|subscript| ShiftedExpression::new(subscript) == next)
     };
     // A statement that assigns an element near the first one works at the other end of the range.
     let is_at_start = |read: &Mention<'_>| {
         let StatementKind::Assignment { target, .. } = &unit.statement(read.position).kind else { return false };
-        let start = Shifted::new(finished.start);
+        let start = ShiftedExpression::new(finished.start);
         let mut subscripts = target.arguments().filter_map(|item| item.expression());
-        start.base.is_some() && subscripts.any(|subscript| Shifted::new(subscript).base == start.base)
+        start.base.is_some() && subscripts.any(|subscript| ShiftedExpression::new(subscript).base == start.base)
     };
-    let mut nearby = reads.iter().take_while(|read| read.position <= end + MAX_EPILOGUE);
+    let mut nearby = reads.iter().take_while(|read| read.position <= end + MAX_EPILOGUE_DISTANCE);
     nearby.find_map(|read| {
         if stops_short && !is_at_start(read) {
             Some(LoopReason::StopsShort)
@@ -341,7 +364,7 @@ fn is_count(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, read: &Mention<
             && !replaces_counter(unit, finished, read)
 }
 
-pub(super) fn only_printed(unit: &LoopUnit<'_, '_>, suspects: &[&Mention<'_>]) -> Option<LoopReason> {
+pub(super) fn only_printed_reason(unit: &LoopUnit<'_, '_>, suspects: &[&Mention<'_>]) -> Option<LoopReason> {
     suspects.iter().all(|read| is_output(unit, read)).then_some(LoopReason::OnlyPrinted)
 }
 
@@ -363,9 +386,13 @@ fn is_own_limit(unit: &LoopUnit<'_, '_>, read: &Mention<'_>) -> bool {
 fn replaces_counter(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, read: &Mention<'_>) -> bool {
     let StatementKind::Assignment { value, .. } = &unit.statement(read.position).kind else { return false };
     let Some(innermost_loop) = unit.loops_around(read.position).next() else { return false };
-    let in_value = |mention: &Mention<'_>| value.span.encloses(span_of(mention.reference));
-    let mut counters =
-        unit.mentions.at(read.position).iter().filter(|mention| mention.symbol == innermost_loop.symbol).peekable();
+    let in_value = |mention: &Mention<'_>| value.span.encloses(reference_span(mention.reference));
+    let mut counters = unit
+        .mentions
+        .in_statement(read.position)
+        .iter()
+        .filter(|mention| mention.symbol == innermost_loop.symbol)
+        .peekable();
     matches!(read.context, MentionContext::Value)
         && innermost_loop.header > finished.header
         && in_value(read)

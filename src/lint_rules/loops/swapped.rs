@@ -7,7 +7,7 @@ use camfort_syntax::visit::{walk_expressions, walk_references};
 use camfort_syntax::{Argument, BinaryOperator, Expression, ExpressionKind, Intent, StatementId, declarative};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::file::{LoopFile, SlipSite};
+use super::file::{LoopFile, SuspectToken};
 use super::forms::{as_name, as_reference};
 use super::reasons::LoopReason;
 use super::rules::SWAPPED_ARGUMENTS;
@@ -16,7 +16,7 @@ use crate::context::ProcedureContext;
 
 /// Sets of words in argument names, such as words for axes, directions and buffers. A caller may deliberately swap
 /// arguments whose names differ in these words.
-const EXCHANGEABLE: &[&[&str]] = &[
+const EXCHANGEABLE_WORDS: &[&[&str]] = &[
     &["x", "y", "z"],
     &["i", "j", "k"],
     &["u", "v", "w"],
@@ -46,7 +46,7 @@ struct NamedCall<'f, 't> {
     /// The arguments without keywords.
     arguments: Vec<&'f Argument>,
     /// For each positional argument, the position of the dummy argument with the same name.
-    namesakes: Vec<Option<usize>>,
+    namesake_positions: Vec<Option<usize>>,
 }
 
 /// A finding on a call, with the names of the two dummy arguments that the call exchanges.
@@ -68,14 +68,15 @@ pub(crate) fn swapped_calls<'f>(calls: &'f [ResolvedCall<'f, '_>]) -> Vec<Swappe
     // A unit that also passes an argument in its own position exchanges it on purpose, as with alternating buffers.
     let mut matching_arguments = FxHashSet::default();
     for call in &calls {
-        let matching = (0..call.arguments.len()).filter(|&index| call.namesakes[index] == Some(index));
+        let matching = (0..call.arguments.len()).filter(|&index| call.namesake_positions[index] == Some(index));
         matching_arguments.extend(matching.map(|index| (call.callee, index)));
     }
     let report = |call: &NamedCall<'_, '_>| {
         let cycles = cycles(call);
         let &[left, right, ..] = cycles.first()?.as_slice() else { return None };
         let dummies = [left, right].map(|position| call.dummies[position].to_owned());
-        let commutes = |callee| call.resolved.inspect(callee, |body| Some(is_symmetric(body, &dummies))) == Some(true);
+        let commutes =
+            |callee| call.resolved.inspect_callee(callee, |body| Some(is_symmetric(body, &dummies))) == Some(true);
         let is_deliberate =
             matching_arguments.contains(&(call.callee, left)) || call.resolved.callees.iter().copied().any(commutes);
         (!is_deliberate).then(|| SwappedCall { dummies, finding: finding(call, &cycles) })
@@ -93,7 +94,7 @@ fn named_call<'f, 't>(resolved: &'f ResolvedCall<'f, 't>) -> Option<NamedCall<'f
         Some(interface) => interface.dummies.iter().map(|dummy| dummy.name.as_str()).collect(),
         None => lists.next().filter(|first| lists.all(|list| list == *first))?,
     };
-    let is_recursive = site.known().and_then(|callee| callee.own_unit()) == Some(resolved.caller.id);
+    let is_recursive = site.known_callee().and_then(|callee| callee.unit_in_this_file()) == Some(resolved.caller.id);
     if is_recursive || items.len() > dummies.len() {
         return None;
     }
@@ -110,7 +111,7 @@ fn named_call<'f, 't>(resolved: &'f ResolvedCall<'f, 't>) -> Option<NamedCall<'f
         callee: site.symbol?,
         dummies,
         arguments,
-        namesakes: matching_positions,
+        namesake_positions: matching_positions,
     })
 }
 
@@ -122,17 +123,17 @@ fn cycles(call: &NamedCall<'_, '_>) -> Vec<Vec<usize>> {
         let reference = as_reference(call.arguments[index].expression()?)?;
         Some(file.names().type_of(file.tree(), call.statement, reference)?.base)
     };
-    let next = |&index: &usize| call.namesakes.get(index).copied().flatten().filter(|&next| next != index);
+    let next = |&index: &usize| call.namesake_positions.get(index).copied().flatten().filter(|&next| next != index);
     let cycle_from = |first: usize| {
         next(&first)?;
         let positions = std::iter::successors(Some(first), |index| next(index).filter(|&next| next > first));
-        let cycle = Vec::from_iter(positions.take(call.namesakes.len()));
+        let cycle = Vec::from_iter(positions.take(call.namesake_positions.len()));
         let is_meaningful =
             next(cycle.last()?) == Some(first) && cycle.iter().all(|&position| call.dummies[position].len() > 1);
         // A type is unknown if a module is missing, but the compiler has then checked the interface.
         (is_meaningful && FxHashSet::from_iter(cycle.iter().filter_map(type_of)).len() <= 1).then_some(cycle)
     };
-    (0..call.namesakes.len()).filter_map(cycle_from).collect()
+    (0..call.namesake_positions.len()).filter_map(cycle_from).collect()
 }
 
 /// Tests whether two names denote roles that a caller may exchange on purpose, such as `nx` and `ny`, `p1` and `p2`, or
@@ -147,14 +148,14 @@ fn are_exchangeable(left: &str, right: &str) -> bool {
         || without_digits(left) == without_digits(right)
         || left.contains(right)
         || right.contains(left)
-        || EXCHANGEABLE.iter().any(|words| words.iter().any(|from| words.iter().any(|to| renames(from, to))))
+        || EXCHANGEABLE_WORDS.iter().any(|words| words.iter().any(|from| words.iter().any(|to| renames(from, to))))
 }
 
 /// Tests whether a dummy argument is an output: it has INTENT(OUT) or INTENT(INOUT), or it has no INTENT and is
 /// assigned.
 fn is_result(call: &NamedCall<'_, '_>, index: usize) -> bool {
     let interface = call.resolved.site.interface;
-    if let Some(intent) = interface.and_then(|interface| interface.dummies.get(index)?.properties.intent) {
+    if let Some(intent) = interface.and_then(|interface| interface.dummies.get(index)?.attributes.intent) {
         return intent != Intent::In;
     }
     call.resolved.callees.iter().any(|callee| callee.dummies.get(index).is_some_and(|dummy| dummy.is_assigned))
@@ -212,10 +213,10 @@ fn finding(call: &NamedCall<'_, '_>, cycles: &[Vec<usize>]) -> Finding {
     let (first_text, second_text) = (file.quote(id, first), file.quote(id, second));
     let fault = if is_pair { "swapped" } else { "out of order, along with others" };
     let message = format!("Arguments '{first_text}' and '{second_text}' of '{callee}' seem to be {fault}");
-    let site = SlipSite { statement: id, span: first, label: &format!("passed as '{}'", call.dummies[left]) };
+    let site = SuspectToken { statement: id, span: first, label: &format!("passed as '{}'", call.dummies[left]) };
     let mut finding = file.finding(&SWAPPED_ARGUMENTS, reason, site, message);
     for subject in [&first_text, &second_text, callee] {
-        finding.concerns(subject);
+        finding.add_subject(subject);
     }
     for &position in &cycle[1..] {
         file.add_evidence(
@@ -235,7 +236,7 @@ fn finding(call: &NamedCall<'_, '_>, cycles: &[Vec<usize>]) -> Finding {
             format!("{}{between}{}", file.text(id, second), file.text(id, first)),
         );
     } else {
-        finding.help("Exchange the arguments, or pass them with keywords if the order is intended");
+        finding.set_help("Exchange the arguments, or pass them with keywords if the order is intended");
     }
     finding
 }

@@ -4,7 +4,7 @@ use std::cell::OnceCell;
 use std::ops::RangeInclusive;
 
 use camfort_semantics::flow::{
-    BlockId, EarlyExits, FlowPosition, ImplicitEffect, LoopId, UnitFlow, canonical, do_loop_exits,
+    BlockId, EarlyExits, FlowPosition, ImplicitEffect, LoopId, UnitFlow, canonical_symbol, do_loop_exits,
 };
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::ArrayKey;
@@ -15,7 +15,7 @@ use oxc_index::IndexVec;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::file::LoopFile;
-use super::forms::Shifted;
+use super::forms::ShiftedExpression;
 use crate::context::{Mention, MentionContext, Mentions, ProcedureContext};
 
 /// A DO loop with a variable and bounds.
@@ -41,12 +41,12 @@ pub(super) struct LoopUnit<'f, 't> {
     /// The data flow of the unit. Only reads of integer variables are recorded as uses.
     pub flow: &'t UnitFlow,
     pub mentions: &'t Mentions<'t>,
-    counted: IndexVec<LoopId, Option<CountedLoop<'t>>>,
+    counted_loops: IndexVec<LoopId, Option<CountedLoop<'t>>>,
     /// The early exits of each DO loop, keyed by its DO statement.
-    exits: FxHashMap<StatementId, EarlyExits>,
-    reachable: FixedBitSet,
+    early_exits: FxHashMap<StatementId, EarlyExits>,
+    reachable_blocks: FixedBitSet,
     /// Whether the unit contains procedures, which can access its variables.
-    pub has_internal: bool,
+    pub has_internal_procedures: bool,
     /// The triples of an array, a dimension, and a name that occurs as a subscript in that dimension.
     subscripts: OnceCell<FxHashSet<(ArrayKey, usize, Name)>>,
 }
@@ -63,10 +63,10 @@ impl<'f, 't> LoopUnit<'f, 't> {
             file,
             flow,
             mentions,
-            counted: counted_loops,
-            exits,
-            reachable,
-            has_internal,
+            counted_loops,
+            early_exits: exits,
+            reachable_blocks: reachable,
+            has_internal_procedures: has_internal,
             subscripts: OnceCell::new(),
         }
     }
@@ -83,23 +83,26 @@ impl<'f, 't> LoopUnit<'f, 't> {
 
     /// Returns the positions of the statements of a loop after its header, including its END DO.
     pub(super) fn body(&self, id: LoopId) -> RangeInclusive<FlowPosition> {
-        self.flow.loops.loops[id].first + 1..=self.flow.loops.loops[id].end
+        self.flow.loops.loops[id].first_position + 1..=self.flow.loops.loops[id].last_position
     }
 
     /// Returns the counted loops in source order. A loop whose step is 0 is not among them.
     pub(super) fn counted_loops(&self) -> impl Iterator<Item = &CountedLoop<'t>> {
-        self.counted.iter().flatten()
+        self.counted_loops.iter().flatten()
     }
 
     /// Returns the counted loop whose DO statement is at a position.
     pub(super) fn loop_at(&self, position: FlowPosition) -> Option<&CountedLoop<'t>> {
-        let index = self.flow.loops.loops.binary_search_by_key(&position, |flow_loop| flow_loop.first).ok()?;
-        self.counted[index].as_ref()
+        let index = self.flow.loops.loops.binary_search_by_key(&position, |flow_loop| flow_loop.first_position).ok()?;
+        self.counted_loops[index].as_ref()
     }
 
     /// Returns the counted loops around a statement, inner loops first.
     pub(super) fn loops_around(&self, position: FlowPosition) -> impl Iterator<Item = &CountedLoop<'t>> {
-        self.flow.loops.chain(self.flow.loops.innermost(position)).filter_map(|id| self.counted[id].as_ref())
+        self.flow
+            .loops
+            .self_and_ancestors(self.flow.loops.innermost(position))
+            .filter_map(|id| self.counted_loops[id].as_ref())
     }
 
     /// Tests whether a name is the variable of a loop of any kind around a statement.
@@ -110,18 +113,18 @@ impl<'f, 't> LoopUnit<'f, 't> {
 
     /// Tests whether the unit may continue after leaving a loop before its last iteration, as after a search.
     pub(super) fn is_left_early(&self, id: LoopId) -> bool {
-        self.exits.get(&self.flow.loops.loops[id].header).is_some_and(|exits| !exits.targets.is_empty())
+        self.early_exits.get(&self.flow.loops.loops[id].header).is_some_and(|exits| !exits.targets.is_empty())
     }
 
     /// Tests whether a path leads from the start of the unit to a statement.
     pub(super) fn is_reachable(&self, position: FlowPosition) -> bool {
-        self.reachable.contains(self.flow.control.block_of[position].index())
+        self.reachable_blocks.contains(self.flow.control.block_of[position].index())
     }
 
     /// Tests whether the body of a loop refers to the loop variable.
     pub(super) fn uses_counter(&self, do_loop: &CountedLoop<'_>) -> bool {
         let key = ArrayKey { symbol: do_loop.symbol, components: Vec::new() };
-        self.mentions.within(&key, self.body(do_loop.id)).next().is_some()
+        self.mentions.references_within(&key, self.body(do_loop.id)).next().is_some()
     }
 
     /// Tests whether a statement in a range calls a procedure that may have side effects.
@@ -135,7 +138,7 @@ impl<'f, 't> LoopUnit<'f, 't> {
     /// argument may pass the test, although the caller sees its final value.
     pub(super) fn is_private(&self, symbol: SymbolId) -> bool {
         let variable = self.file.resolved.symbol(symbol);
-        let is_shared = variable.in_common || variable.equivalenced || variable.is_volatile;
+        let is_shared = variable.in_common || variable.is_equivalenced || variable.is_volatile;
         self.file.procedures.is_local(self.flow.unit, variable)
             && !(is_shared || variable.is_target || variable.is_pointer)
             && !self.file.changed_by_internal.contains(&symbol)
@@ -146,21 +149,23 @@ impl<'f, 't> LoopUnit<'f, 't> {
     /// dimension.
     pub(super) fn runs_over(&self, do_loop: &CountedLoop<'_>, array: &ArrayKey, dimension: usize) -> bool {
         let top = if do_loop.increment.is_some_and(i64::is_negative) { do_loop.start } else { do_loop.limit };
-        let is_near = |upper: Shifted, top: Shifted| upper == top || upper.base.is_some() && upper.base == top.base;
+        let is_near = |upper: ShiftedExpression, top: ShiftedExpression| {
+            upper == top || upper.base.is_some() && upper.base == top.base
+        };
         let subscripts = self.subscripts.get_or_init(|| {
             let entry = |mention: &Mention<'_>| {
                 let MentionContext::Subscript(site) = mention.context else { return None };
-                Some((site.key(), site.dimension, Shifted::new(site.subscript.expression()?).name?))
+                Some((site.key(), site.dimension, ShiftedExpression::new(site.subscript.expression()?).name?))
             };
             self.mentions.all().iter().filter_map(entry).collect()
         });
-        self.file.bounds(array, dimension).is_some_and(|(_, upper)| is_near(upper, Shifted::new(top)))
+        self.file.bounds(array, dimension).is_some_and(|(_, upper)| is_near(upper, ShiftedExpression::new(top)))
             || subscripts.contains(&(array.clone(), dimension, do_loop.variable.name))
     }
 }
 
 /// Returns the span of a reference.
-pub(super) fn span_of(reference: &Reference) -> Span {
+pub(super) fn reference_span(reference: &Reference) -> Span {
     let start = reference.parts.first().map_or(0, |first| first.name.span.start);
     let end = |last: &Part| last.all_lists().last().map_or(last.name.span, |list| list.span).end;
     Span::new(start, reference.parts.last().map_or(start, end).max(start))
@@ -178,7 +183,7 @@ fn counted_loop<'t>(file: &LoopFile<'t>, flow: &UnitFlow, id: LoopId) -> Option<
         id,
         header: flow_loop.header,
         variable: variable.as_name()?,
-        symbol: canonical(file.resolved, induction.symbol),
+        symbol: canonical_symbol(file.resolved, induction.symbol),
         start: lower,
         limit: upper,
         step: step.as_deref(),

@@ -10,24 +10,24 @@ use std::path::{Path, PathBuf};
 use camfort_diagnostics::Finding;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::facts::{Call, GroupRead, Key, ProcedureFacts, Role, key};
+use super::facts::{Call, Key, NamelistRead, ProcedureFacts, VariableRole, key};
 use super::rules::NOT_BROADCAST;
 use super::transfers::{Operand, library_transfers};
 
 /// For each node, the nodes that inherit its properties.
 #[derive(Default)]
-struct Graph(FxHashMap<Key, Vec<Key>>);
+struct PropagationGraph(FxHashMap<Key, Vec<Key>>);
 
 /// The nodes that have a property, each with the name of a procedure that causes it.
-type Reached<'p> = FxHashMap<Key, &'p str>;
+type ReachedNodes<'p> = FxHashMap<Key, &'p str>;
 
-impl Graph {
-    fn add(&mut self, from: Key, to: Key) {
+impl PropagationGraph {
+    fn add_edge(&mut self, from: Key, to: Key) {
         self.0.entry(from).or_default().push(to);
     }
 
-    fn reached<'p>(&self, seeds: impl IntoIterator<Item = (Key, &'p str)>) -> Reached<'p> {
-        let (mut pending, mut causes) = (VecDeque::from_iter(seeds), Reached::default());
+    fn reachable_from<'p>(&self, seeds: impl IntoIterator<Item = (Key, &'p str)>) -> ReachedNodes<'p> {
+        let (mut pending, mut causes) = (VecDeque::from_iter(seeds), ReachedNodes::default());
         while let Some((node, cause)) = pending.pop_front() {
             causes.entry(node).or_insert_with(|| {
                 pending.extend(self.0.get(&node).into_iter().flatten().map(|&next| (next, cause)));
@@ -44,54 +44,57 @@ fn slots(procedure: Key, position: usize, keyword: Key) -> [Key; 2] {
 }
 
 /// Returns each variable that a call passes, after the node for its dummy argument.
-fn passed(call: &Call) -> impl Iterator<Item = (Key, Key)> {
+fn passed_variables(call: &Call) -> impl Iterator<Item = (Key, Key)> {
     call.slots().zip(&call.arguments).filter_map(|(slot, &(_, variable))| Some((slot, variable?)))
 }
 
 /// Returns the facts after applying the guards that test a result of `MPI_COMM_RANK`, or a copy or test of one.
 fn with_known_ranks<'p>(program: &[(&Path, &'p ProcedureFacts)]) -> Vec<Cow<'p, ProcedureFacts>> {
     let (procedures, inquiry, mut graph) =
-        (program.iter().map(|&(_, procedure)| procedure), key("mpi_comm_rank"), Graph::default());
+        (program.iter().map(|&(_, procedure)| procedure), key("mpi_comm_rank"), PropagationGraph::default());
     let inquiries = procedures.clone().flat_map(|procedure| &procedure.calls).filter(|call| call.callee == inquiry);
-    inquiries.flat_map(passed).for_each(|(slot, variable)| graph.add(slot, variable));
-    procedures.clone().flat_map(ProcedureFacts::copies).for_each(|(variable, source)| graph.add(source, variable));
+    inquiries.flat_map(passed_variables).for_each(|(slot, variable)| graph.add_edge(slot, variable));
+    procedures.clone().flat_map(ProcedureFacts::copies).for_each(|(variable, source)| graph.add_edge(source, variable));
     // A flag that is a setting, or that a call may broadcast, can be true on all ranks.
     let settings = procedures
         .clone()
-        .flat_map(|procedure| &procedure.reads)
+        .flat_map(|procedure| &procedure.namelist_reads)
         .flat_map(|read| &read.members)
         .map(|member| member.key);
-    let arguments =
-        procedures.clone().flat_map(|procedure| &procedure.calls).flat_map(passed).map(|(_, variable)| variable);
+    let arguments = procedures
+        .clone()
+        .flat_map(|procedure| &procedure.calls)
+        .flat_map(passed_variables)
+        .map(|(_, variable)| variable);
     let roles = procedures.clone().flat_map(|procedure| procedure.roles.keys());
     let mut flags =
-        FxHashSet::from_iter(roles.filter(|(_, role)| *role == Role::RaisedByOneRank).map(|&(flag, _)| flag));
+        FxHashSet::from_iter(roles.filter(|(_, role)| *role == VariableRole::RaisedByOneRank).map(|&(flag, _)| flag));
     settings.chain(arguments).for_each(|variable| _ = flags.remove(&variable));
-    let ranks = graph.reached(flags.into_iter().chain(slots(inquiry, 1, key("rank"))).map(|node| (node, "")));
+    let ranks = graph.reachable_from(flags.into_iter().chain(slots(inquiry, 1, key("rank"))).map(|node| (node, "")));
     Vec::from_iter(procedures.map(|procedure| {
         let mut facts = Cow::Borrowed(procedure);
         for (_, guarded) in procedure.guards.iter().filter(|(variable, _)| ranks.contains_key(variable)) {
-            let ProcedureFacts { calls, reads, roles, .. } = facts.to_mut();
+            let ProcedureFacts { calls, namelist_reads: reads, roles, .. } = facts.to_mut();
             calls.iter_mut().for_each(|call| call.is_root_only |= guarded.contains(&call.statement));
             reads.iter_mut().for_each(|read| read.is_root_only |= guarded.contains(&read.statement));
-            roles.retain(|&(_, role), statement| role == Role::Defined || !guarded.contains(statement));
+            roles.retain(|&(_, role), statement| role == VariableRole::Defined || !guarded.contains(statement));
         }
         facts
     }))
 }
 
 /// Returns the procedures that all ranks may execute: those without callers, and their callees outside root-only code.
-fn on_all_ranks<'p>(program: &[&'p ProcedureFacts]) -> Vec<&'p ProcedureFacts> {
-    let (mut graph, mut callees) = (Graph::default(), FxHashSet::default());
+fn procedures_on_all_ranks<'p>(program: &[&'p ProcedureFacts]) -> Vec<&'p ProcedureFacts> {
+    let (mut graph, mut callees) = (PropagationGraph::default(), FxHashSet::default());
     for procedure in program {
         let calls = procedure.calls.iter().map(|call| (key(&procedure.name), call.callee, call.is_root_only));
         for (from, to, is_root_only) in calls.chain(procedure.generics.iter().map(|&(from, to)| (from, to, false))) {
             callees.extend((from != to).then_some(to));
-            graph.add(from, if is_root_only { from } else { to });
+            graph.add_edge(from, if is_root_only { from } else { to });
         }
     }
     let names = program.iter().map(|procedure| key(&procedure.name)).chain(graph.0.keys().copied());
-    let reachable = graph.reached(names.filter(|name| !callees.contains(name)).map(|name| (name, "")));
+    let reachable = graph.reachable_from(names.filter(|name| !callees.contains(name)).map(|name| (name, "")));
     program.iter().copied().filter(|procedure| reachable.contains_key(&key(&procedure.name))).collect()
 }
 
@@ -99,27 +102,31 @@ fn on_all_ranks<'p>(program: &[&'p ProcedureFacts]) -> Vec<&'p ProcedureFacts> {
 fn argument_graph<'p>(
     procedures: &[&ProcedureFacts],
     calls: impl Iterator<Item = &'p Call>,
-) -> (Graph, FxHashSet<Key>) {
-    let (mut graph, mut generics, mut known_procedures) = (Graph::default(), Graph::default(), FxHashSet::default());
+) -> (PropagationGraph, FxHashSet<Key>) {
+    let (mut graph, mut generics, mut known_procedures) =
+        (PropagationGraph::default(), PropagationGraph::default(), FxHashSet::default());
     procedures
         .iter()
         .flat_map(|procedure| &procedure.generics)
-        .for_each(|&(generic, specific)| generics.add(specific, generic));
+        .for_each(|&(generic, specific)| generics.add_edge(specific, generic));
     // A serial stand-in for an MPI procedure does not show how MPI uses the arguments.
     for procedure in procedures.iter().filter(|procedure| !procedure.name.starts_with("mpi_")) {
-        for name in generics.reached([(key(&procedure.name), "")]).into_keys() {
+        for name in generics.reachable_from([(key(&procedure.name), "")]).into_keys() {
             known_procedures.insert(name);
             for (position, &(keyword, dummy)) in procedure.dummies.iter().enumerate() {
-                slots(name, position, keyword).into_iter().for_each(|slot| graph.add(dummy, slot));
+                slots(name, position, keyword).into_iter().for_each(|slot| graph.add_edge(dummy, slot));
             }
         }
     }
-    calls.flat_map(passed).for_each(|(slot, variable)| graph.add(slot, variable));
+    calls.flat_map(passed_variables).for_each(|(slot, variable)| graph.add_edge(slot, variable));
     (graph, known_procedures)
 }
 
 /// Returns the variables that `all_procedures` procedures broadcast, and those that the `procedures` of all ranks define and use.
-fn properties<'p>(all_procedures: &[&'p ProcedureFacts], procedures: &[&'p ProcedureFacts]) -> [Reached<'p>; 3] {
+fn variable_properties<'p>(
+    all_procedures: &[&'p ProcedureFacts],
+    procedures: &[&'p ProcedureFacts],
+) -> [ReachedNodes<'p>; 3] {
     let named_calls =
         |procedure: &&'p ProcedureFacts| procedure.calls.iter().zip(std::iter::repeat(procedure.name.as_str()));
     let calls = || procedures.iter().flat_map(named_calls).filter(|(call, _)| !call.is_root_only);
@@ -130,7 +137,7 @@ fn properties<'p>(all_procedures: &[&'p ProcedureFacts], procedures: &[&'p Proce
     };
     let with_role =
         |wanted_role| roles().filter_map(move |(node, role, name)| (role == wanted_role).then_some((node, name)));
-    let arguments = |call: &'p Call| passed(call).map(|(_, variable)| (variable, ""));
+    let arguments = |call: &'p Call| passed_variables(call).map(|(_, variable)| (variable, ""));
     let (mut graph, known_procedures) = argument_graph(procedures, calls().map(|(call, _)| call));
 
     // A broadcast involves all ranks, even if its guard looks like a test for one.
@@ -138,27 +145,27 @@ fn properties<'p>(all_procedures: &[&'p ProcedureFacts], procedures: &[&'p Proce
     let (full_graph, _) = argument_graph(all_procedures, every_call());
     let first = |name: &'p str, keyword: &str| slots(key(name), 0, key(keyword)).map(|slot| (slot, name));
     let mut broadcast =
-        full_graph.reached(["mpi_bcast", "mpi_ibcast"].into_iter().flat_map(|name| first(name, "buffer")));
+        full_graph.reachable_from(["mpi_bcast", "mpi_ibcast"].into_iter().flat_map(|name| first(name, "buffer")));
     // A procedure that is named like a broadcast, but cannot be followed to one, may broadcast any argument.
     let is_opaque = |call: &Call| call.is_named_broadcast && !call.slots().any(|slot| broadcast.contains_key(&slot));
-    broadcast.extend(full_graph.reached(every_call().filter(|call| is_opaque(call)).flat_map(arguments)));
+    broadcast.extend(full_graph.reachable_from(every_call().filter(|call| is_opaque(call)).flat_map(arguments)));
 
     let mut defined = [first("mpi_get_address", "location"), first("mpi_address", "location")].concat();
     for (name, transfer) in library_transfers() {
         let Operand::Argument(position, keyword) = transfer.buffer else { continue };
         defined.extend(slots(name, position, keyword).map(|slot| (slot, "")));
     }
-    let defined = graph.reached(with_role(Role::Defined).chain(full_graph.reached(defined)));
+    let defined = graph.reachable_from(with_role(VariableRole::Defined).chain(full_graph.reachable_from(defined)));
 
     for (variable, role, _) in roles() {
         match role {
-            Role::Feeds(target) if !broadcast.contains_key(&target) => graph.add(target, variable),
+            VariableRole::Feeds(target) if !broadcast.contains_key(&target) => graph.add_edge(target, variable),
             _ => {}
         }
     }
     let all_slots = |(call, name): (&'p Call, &'p str)| call.slots().map(move |slot| (slot, name));
     let escaping = calls().filter(|(call, _)| !known_procedures.contains(&call.callee)).flat_map(all_slots);
-    [broadcast, defined, graph.reached(with_role(Role::Used).chain(escaping))]
+    [broadcast, defined, graph.reachable_from(with_role(VariableRole::Used).chain(escaping))]
 }
 
 /// Returns the M003 findings of each file that has any.
@@ -166,23 +173,22 @@ pub(super) fn findings(program: &[(&Path, &ProcedureFacts)]) -> FxHashMap<PathBu
     let mut findings_by_file = FxHashMap::<PathBuf, Vec<Finding>>::default();
     let guarded = with_known_ranks(program);
     let all_procedures = Vec::from_iter(guarded.iter().map(Cow::as_ref));
-    let procedures = on_all_ranks(&all_procedures);
+    let procedures = procedures_on_all_ranks(&all_procedures);
     let shared = FxHashSet::from_iter(procedures.iter().map(|procedure| &procedure.name));
-    let reads = program
-        .iter()
-        .zip(&all_procedures)
-        .flat_map(|(&(path, _), procedure)| procedure.reads.iter().map(move |read| (path, &procedure.name, read)));
+    let reads = program.iter().zip(&all_procedures).flat_map(|(&(path, _), procedure)| {
+        procedure.namelist_reads.iter().map(move |read| (path, &procedure.name, read))
+    });
     let (on_root, on_all): (Vec<_>, Vec<_>) =
         reads.partition(|(_, name, read)| read.is_root_only || !shared.contains(name));
     if on_root.is_empty() {
         return findings_by_file;
     }
-    let [broadcast, mut defined, used_variables] = properties(&all_procedures, &procedures);
+    let [broadcast, mut defined, used_variables] = variable_properties(&all_procedures, &procedures);
     // The same READ may lack its guard in a serial configuration.
     let mut pending = FxHashSet::from_iter(on_root.iter().map(|(.., read)| &read.location));
     let unguarded = on_all.iter().filter(|(.., read)| !pending.contains(&read.location));
     defined.extend(unguarded.flat_map(|(.., read)| &read.members).map(|member| (member.key, "")));
-    for (path, _, GroupRead { location, members, .. }) in on_root {
+    for (path, _, NamelistRead { location, members, .. }) in on_root {
         let (sent, mut missing): (Vec<_>, Vec<_>) =
             members.iter().partition(|member| broadcast.contains_key(&member.key));
         missing.retain(|member| used_variables.contains_key(&member.key) && !defined.contains_key(&member.key));
@@ -193,10 +199,10 @@ pub(super) fn findings(program: &[(&Path, &ProcedureFacts)]) -> FxHashMap<PathBu
         let verb = if missing.len() == 1 { "is" } else { "are" };
         let message = format!("{list} {verb} read on one rank and never broadcast");
         let mut finding = Finding::new(&NOT_BROADCAST, location.clone(), message);
-        finding.remark(format!("The program broadcasts {} of the other variables in the group", sent.len()));
+        finding.add_remark(format!("The program broadcasts {} of the other variables in the group", sent.len()));
         for member in missing {
             defined.insert(member.key, "");
-            finding.concerns(&member.name);
+            finding.add_subject(&member.name);
             finding.cite(
                 member.location.clone(),
                 format!("all ranks use this value in '{}'", used_variables[&member.key]),

@@ -7,9 +7,9 @@ use std::ops::Range;
 use camfort_diagnostics::Location;
 use camfort_project::program::{InitialValues, is_named_like_stop, variable_name};
 use camfort_project::workspace::FileView;
-use camfort_semantics::flow::canonical;
+use camfort_semantics::flow::canonical_symbol;
 use camfort_semantics::names::{ScopeKind, SymbolId, SymbolKind};
-use camfort_semantics::procedures::{HiddenText, namelist_members, namelist_read};
+use camfort_semantics::procedures::{HiddenText, namelist_members, transferred_namelist};
 use camfort_syntax::IoOperation::{Flush, Print, Write};
 use camfort_syntax::forms::{as_name, as_reference};
 use camfort_syntax::visit::{Access, walk_references};
@@ -21,10 +21,10 @@ use oxc_index::{IndexVec, index_vec};
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use serde::{Deserialize, Serialize};
 
-use super::ranks::{is_named_like_rank, selectors, walk_guards};
+use super::ranks::{is_named_like_rank, rank_selectors, walk_guards};
 
 /// The maximum number of statements in a construct whose condition is traced to the variables that it sets.
-const MAX_CONTROLLED: usize = 24;
+const MAX_CONTROLLED_STATEMENTS: usize = 24;
 
 /// A hash that identifies a variable, a procedure or a keyword in the whole program.
 pub(super) type Key = u64;
@@ -44,22 +44,24 @@ pub struct ProcedureFacts {
     pub(super) generics: Vec<(Key, Key)>,
     pub(super) calls: Vec<Call>,
     /// The roles of variables, each with the index of the last statement that gives it.
-    pub(super) roles: FxHashMap<(Key, Role), usize>,
-    pub(super) reads: Vec<GroupRead>,
+    pub(super) roles: FxHashMap<(Key, VariableRole), usize>,
+    pub(super) namelist_reads: Vec<NamelistRead>,
     /// Variables that are not named like ranks, each with statements that only one rank executes if it is a rank.
     pub(super) guards: Vec<(Key, Range<usize>)>,
 }
 
 impl ProcedureFacts {
-    /// Returns each variable with a name that it [holds](Role::Holds).
+    /// Returns each variable with a name that it [holds](VariableRole::Holds).
     pub(super) fn copies(&self) -> impl Iterator<Item = (Key, Key)> {
-        self.roles.keys().filter_map(|&(to, role)| if let Role::Holds(from) = role { Some((to, from)) } else { None })
+        self.roles
+            .keys()
+            .filter_map(|&(to, role)| if let VariableRole::Holds(from) = role { Some((to, from)) } else { None })
     }
 }
 
 /// An action on a variable, other than passing it to a subroutine. All ranks perform it, unless stated otherwise.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub(super) enum Role {
+pub(super) enum VariableRole {
     Used,
     /// The value is used to compute this other variable, or the argument in this [slot](Call::slots).
     Feeds(Key),
@@ -90,16 +92,16 @@ impl Call {
 
 /// A READ of a namelist group.
 #[derive(Clone, Serialize, Deserialize)]
-pub(super) struct GroupRead {
+pub(super) struct NamelistRead {
     pub statement: usize,
     pub location: Location,
     pub is_root_only: bool,
-    pub members: Vec<GroupMember>,
+    pub members: Vec<NamelistMember>,
 }
 
 /// A variable in a NAMELIST statement.
 #[derive(Clone, Serialize, Deserialize)]
-pub(super) struct GroupMember {
+pub(super) struct NamelistMember {
     pub key: Key,
     pub name: String,
     pub location: Location,
@@ -108,18 +110,18 @@ pub(super) struct GroupMember {
 /// The keys of the names in a file.
 pub(super) struct Keys<'t> {
     view: &'t FileView<'t>,
-    known: IndexVec<SymbolId, OnceCell<Key>>,
+    by_symbol: IndexVec<SymbolId, OnceCell<Key>>,
 }
 
 impl<'t> Keys<'t> {
     pub(super) fn new(view: &'t FileView<'t>) -> Self {
-        Keys { view, known: view.names().symbols().map(|_| OnceCell::new()).collect() }
+        Keys { view, by_symbol: view.names().symbols().map(|_| OnceCell::new()).collect() }
     }
 
-    fn symbol(&self, id: SymbolId) -> Key {
-        *self.known[id].get_or_init(|| {
+    fn symbol_key(&self, id: SymbolId) -> Key {
+        *self.by_symbol[id].get_or_init(|| {
             let (tree, names) = (self.view.tree(), self.view.names());
-            let (id, symbol) = (canonical(names, id), names.symbol(canonical(names, id)));
+            let (id, symbol) = (canonical_symbol(names, id), names.symbol(canonical_symbol(names, id)));
             let text = tree.names.text(symbol.name);
             if is_procedure(&symbol.kind) {
                 key(names.origin(tree, id).map_or(text, |origin| origin.name))
@@ -134,18 +136,18 @@ impl<'t> Keys<'t> {
         })
     }
 
-    fn name(&self, id: StatementId, name: Name) -> Option<Key> {
-        self.view.names().symbol_at(id, name).map(|symbol| self.symbol(symbol))
+    fn name_key(&self, id: StatementId, name: Name) -> Option<Key> {
+        self.view.names().symbol_at(id, name).map(|symbol| self.symbol_key(symbol))
     }
 
     /// Returns the key of the whole variable that an expression designates a part of.
-    pub(super) fn variable(&self, id: StatementId, expression: &Expression) -> Option<Key> {
-        self.name(id, as_reference(expression)?.parts[0].name.name)
+    pub(super) fn variable_key(&self, id: StatementId, expression: &Expression) -> Option<Key> {
+        self.name_key(id, as_reference(expression)?.parts[0].name.name)
     }
 
     /// Returns the key of a called procedure. For a type-bound call, this is the key of the object.
-    pub(super) fn callee(&self, id: StatementId, call: &Reference) -> Key {
-        self.name(id, call.parts[0].name.name).unwrap_or_default()
+    pub(super) fn callee_key(&self, id: StatementId, call: &Reference) -> Key {
+        self.name_key(id, call.parts[0].name.name).unwrap_or_default()
     }
 }
 
@@ -167,7 +169,7 @@ pub(super) fn collect(view: &FileView<'_>) -> Vec<ProcedureFacts> {
         if is_named_like_rank(tree, operand) {
             root_only[guarded].raw.fill(true);
         } else if let Some((unit, variable)) =
-            tree.unit_of[id].zip(as_name(operand).and_then(|name| keys.name(id, name)))
+            tree.unit_of[id].zip(as_name(operand).and_then(|name| keys.name_key(id, name)))
         {
             units[unit.index()].guards.push((variable, guarded.start.index()..guarded.end.index()));
         }
@@ -176,7 +178,7 @@ pub(super) fn collect(view: &FileView<'_>) -> Vec<ProcedureFacts> {
     let (keys, hidden) = (&reader.keys, LazyCell::new(|| HiddenText::new(tree)));
     for (id, statement) in tree.statements.iter_enumerated() {
         let Some(unit) = tree.unit_of[id] else { continue };
-        let (facts, kind) = (&mut units[unit.index()], statement.kind.executed());
+        let (facts, kind) = (&mut units[unit.index()], statement.kind.executed_statement());
         if tree.units[unit].kind == UnitKind::InterfaceBody {
             continue;
         } else if id == tree.units[unit].first {
@@ -185,23 +187,25 @@ pub(super) fn collect(view: &FileView<'_>) -> Vec<ProcedureFacts> {
             facts.dummies.extend(tree.subprogram(unit).iter().flat_map(|subprogram| &subprogram.dummies).map_while(
                 |dummy| {
                     let DummyArgument::Name(dummy) = dummy else { return None };
-                    Some((key(text(dummy.name)), keys.name(tree.units[unit].last, dummy.name)?))
+                    Some((key(text(dummy.name)), keys.name_key(tree.units[unit].last, dummy.name)?))
                 },
             ));
         } else if let StatementKind::Use { items, .. } = kind {
             let renamed =
                 items.iter().filter_map(|item| Some((item.local.identifier(), item.remote.as_ref()?.identifier())));
-            let roles = renamed.map(|(local, remote)| (key(text(local.name)), Role::Holds(key(text(remote.name)))));
+            let roles =
+                renamed.map(|(local, remote)| (key(text(local.name)), VariableRole::Holds(key(text(remote.name)))));
             facts.roles.extend(roles.map(|role| (role, id.index())));
         } else if let StatementKind::InputOutput(transfer) = kind
-            && let Some(group) = namelist_read(tree, names, id, transfer).filter(|_| transfer.operation.is_input())
+            && let Some(group) =
+                transferred_namelist(tree, names, id, transfer).filter(|_| transfer.operation.is_input())
         {
             let members = namelist_members(tree, names, id, group).into_iter().filter_map(|(member, span)| {
                 let symbol = names.symbol(member);
-                let is_aliased = symbol.equivalenced || symbol.is_target || symbol.is_pointer || symbol.is_dummy;
+                let is_aliased = symbol.is_equivalenced || symbol.is_target || symbol.is_pointer || symbol.is_dummy;
                 let is_visible = !is_aliased && !hidden.may_hide(symbol.name, id, tree.units[unit].last);
-                is_visible.then(|| GroupMember {
-                    key: keys.symbol(member),
+                is_visible.then(|| NamelistMember {
+                    key: keys.symbol_key(member),
                     name: text(symbol.name).to_owned(),
                     location: Location::from_span(view.texts(), span),
                 })
@@ -209,10 +213,10 @@ pub(super) fn collect(view: &FileView<'_>) -> Vec<ProcedureFacts> {
             let (members, location) = (Vec::from_iter(members), Location::from_span(view.texts(), statement.span));
             // Earlier statements only set and use the defaults.
             for member in &members {
-                facts.roles.remove(&(member.key, Role::Used));
-                facts.roles.remove(&(member.key, Role::Defined));
+                facts.roles.remove(&(member.key, VariableRole::Used));
+                facts.roles.remove(&(member.key, VariableRole::Defined));
             }
-            facts.reads.push(GroupRead {
+            facts.namelist_reads.push(NamelistRead {
                 statement: id.index(),
                 location,
                 is_root_only: reader.root_only[id],
@@ -220,11 +224,11 @@ pub(super) fn collect(view: &FileView<'_>) -> Vec<ProcedureFacts> {
             });
         }
         if let Some(flag) = reader.raised_flag(id).filter(|_| reader.root_only[id]) {
-            facts.roles.insert((flag, Role::RaisedByOneRank), id.index());
+            facts.roles.insert((flag, VariableRole::RaisedByOneRank), id.index());
         }
-        reader.statement(id, facts);
+        reader.record_statement(id, facts);
     }
-    units.push(reader.declarations());
+    units.push(reader.declaration_facts());
     units
 }
 
@@ -238,33 +242,34 @@ struct FactReader<'t> {
 
 impl FactReader<'_> {
     /// Returns the generic names and initial values of the file, as the facts of a unit without a name.
-    fn declarations(&self) -> ProcedureFacts {
+    fn declaration_facts(&self) -> ProcedureFacts {
         let (tree, names, mut facts) = (self.view.tree(), self.view.names(), ProcedureFacts::default());
         let initial = if self.is_detailed { InitialValues::new(tree, names) } else { InitialValues::default() };
         for (id, symbol) in
-            self.keys.known.indices().zip(names.symbols()).filter(|(_, symbol)| symbol.declared.is_some())
+            self.keys.by_symbol.indices().zip(names.symbols()).filter(|(_, symbol)| symbol.declaration_span.is_some())
         {
             if let SymbolKind::Generic { specifics, .. } = &symbol.kind {
-                facts.generics.extend(specifics.iter().map(|specific| (self.keys.symbol(id), key(specific))));
+                facts.generics.extend(specifics.iter().map(|specific| (self.keys.symbol_key(id), key(specific))));
             }
-            let value = initial.of_variable(id).and_then(|(statement, value)| self.keys.variable(statement, value));
-            facts.roles.extend(value.map(|value| ((self.keys.symbol(id), Role::Holds(value)), 0)));
+            let value =
+                initial.variable_value(id).and_then(|(statement, value)| self.keys.variable_key(statement, value));
+            facts.roles.extend(value.map(|value| ((self.keys.symbol_key(id), VariableRole::Holds(value)), 0)));
         }
         facts
     }
 
     /// Returns the variable that a statement sets to `.true.`.
     fn raised_flag(&self, id: StatementId) -> Option<Key> {
-        let kind = self.view.tree().statements[id].kind.executed();
+        let kind = self.view.tree().statements[id].kind.executed_statement();
         let StatementKind::Assignment { target, value } = kind else { return None };
         let is_true =
             matches!(&value.kind, ExpressionKind::Literal(literal) if literal.kind == LiteralKind::Logical(true));
-        self.keys.name(id, target.as_name().filter(|_| is_true)?.name)
+        self.keys.name_key(id, target.as_name().filter(|_| is_true)?.name)
     }
 
-    fn statement(&self, id: StatementId, facts: &mut ProcedureFacts) {
+    fn record_statement(&self, id: StatementId, facts: &mut ProcedureFacts) {
         let (tree, names, is_root_only) = (self.view.tree(), self.view.names(), self.root_only[id]);
-        let (kind, targets) = (&tree.statements[id].kind, LazyCell::new(|| self.targets(id)));
+        let (kind, targets) = (&tree.statements[id].kind, LazyCell::new(|| self.assigned_variables(id)));
         // `arguments` has the span and the slot of each actual argument so far. That of an inquiry has no slot.
         let (mut assigned, mut arguments) = (None, Vec::new());
         walk_references(&tree.names, kind, &mut |reference, access| {
@@ -275,7 +280,7 @@ impl FactReader<'_> {
                 .arguments()
                 .map(|argument| argument.expression().map_or(name.span, |expression| expression.span));
             if access == Access::Called || is_procedure(&symbol.kind) {
-                let call = self.call(id, reference, facts);
+                let call = self.record_call(id, reference, facts);
                 arguments.extend(spans.zip(call.slots().map(Some)));
                 facts.calls.push(call);
             } else if matches!(symbol.kind, SymbolKind::Intrinsic) {
@@ -285,71 +290,76 @@ impl FactReader<'_> {
             if is_root_only {
                 return;
             }
-            let mut add = |variable, role| _ = facts.roles.insert((self.keys.symbol(variable), role), id.index());
+            let mut add = |variable, role| _ = facts.roles.insert((self.keys.symbol_key(variable), role), id.index());
             let is_constant = matches!(symbol.kind, SymbolKind::Parameter(_)) || text.starts_with("mpi_");
             if let Some(target) = assigned.take_if(|target| !is_constant && *target != symbol_id) {
-                add(target, Role::Defined);
+                add(target, VariableRole::Defined);
             }
             let argument = || arguments.iter().rfind(|(span, _)| (span.start..span.end).contains(&name.span.start));
             match access {
                 _ if !(self.is_detailed || symbol.use_associated || symbol.in_common || symbol.is_dummy) => {}
                 Access::Assigned => {
                     assigned = Some(symbol_id);
-                    let StatementKind::Assignment { value, .. } = kind.executed() else { return };
+                    let StatementKind::Assignment { value, .. } = kind.executed_statement() else { return };
                     let is_certain = tree.construct_of[id].is_none() && kind.action().is_none();
                     let is_reset = reference.as_name().is_some() && matches!(value.kind, ExpressionKind::Literal(_));
-                    if is_certain && is_reset && !facts.reads.is_empty() {
-                        add(symbol_id, Role::Defined);
+                    if is_certain && is_reset && !facts.namelist_reads.is_empty() {
+                        add(symbol_id, VariableRole::Defined);
                     }
-                    let sources =
-                        selectors(value, true).into_iter().filter_map(|operand| self.keys.variable(id, operand));
-                    sources.for_each(|source| add(symbol_id, Role::Holds(source)));
+                    let sources = rank_selectors(value, true)
+                        .into_iter()
+                        .filter_map(|operand| self.keys.variable_key(id, operand));
+                    sources.for_each(|source| add(symbol_id, VariableRole::Holds(source)));
                 }
-                Access::Input => add(symbol_id, Role::Defined),
+                Access::Input => add(symbol_id, VariableRole::Defined),
                 Access::Read | Access::Selector if !is_constant => match (argument(), &*targets) {
-                    (Some((_, slot)), _) => slot.iter().for_each(|&slot| add(symbol_id, Role::Feeds(slot))),
-                    (None, Some(targets)) => targets.iter().for_each(|&target| add(symbol_id, Role::Feeds(target))),
-                    (None, None) => add(symbol_id, Role::Used),
+                    (Some((_, slot)), _) => slot.iter().for_each(|&slot| add(symbol_id, VariableRole::Feeds(slot))),
+                    (None, Some(targets)) => {
+                        targets.iter().for_each(|&target| add(symbol_id, VariableRole::Feeds(target)))
+                    }
+                    (None, None) => add(symbol_id, VariableRole::Used),
                 },
                 _ => {}
             }
         });
     }
 
-    fn call(&self, id: StatementId, call: &Reference, facts: &mut ProcedureFacts) -> Call {
+    fn record_call(&self, id: StatementId, call: &Reference, facts: &mut ProcedureFacts) -> Call {
         let (tree, names) = (self.view.tree(), self.view.names());
         let name = call.parts.last().map_or("", |part| tree.names.text(part.name.name));
         let is_named_broadcast = name.contains("bcast") || name.contains("broadcast");
         let keywords = call.arguments().map(|argument| Some(key(tree.names.text(argument.keyword?.name))));
         let arguments =
-            keywords.zip(call.arguments().map(|argument| self.keys.variable(id, argument.expression()?))).collect();
+            keywords.zip(call.arguments().map(|argument| self.keys.variable_key(id, argument.expression()?))).collect();
         let argument = |position| call.arguments().nth(position)?.expression();
         // A variable in COMMON with a count other than 1 may stand for the rest of its block.
         if is_named_broadcast
             && let Some(first) = argument(0).and_then(as_reference).map(|reference| reference.parts[0].name.name)
             && names.symbol_at(id, first).is_some_and(|symbol| names.symbol(symbol).in_common)
-            && argument(1).is_some_and(|count| names.constant(tree, id, count) != Some(1))
+            && argument(1).is_some_and(|count| names.integer_constant(tree, id, count) != Some(1))
         {
             for statement in &tree.statements {
                 let StatementKind::Common(blocks) = &statement.kind else { continue };
                 let rest = blocks
                     .iter()
                     .flat_map(|block| block.entities.iter().skip_while(|entity| entity.name.name != first));
-                facts.roles.extend(rest.map(|member| ((key(tree.names.text(member.name.name)), Role::Defined), 0)));
+                facts
+                    .roles
+                    .extend(rest.map(|member| ((key(tree.names.text(member.name.name)), VariableRole::Defined), 0)));
             }
         }
-        let (callee, is_root_only) = (self.keys.callee(id, call), self.root_only[id]);
+        let (callee, is_root_only) = (self.keys.callee_key(id, call), self.root_only[id]);
         Call { statement: id.index(), callee, arguments, is_root_only, is_named_broadcast }
     }
 
     /// Returns the variables that a statement, or the construct that it controls, assigns on all ranks. Returns `None`
     /// if there may be another effect than these assignments, output and stopping.
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other statement may have any effect")]
-    fn targets(&self, id: StatementId) -> Option<Vec<Key>> {
+    fn assigned_variables(&self, id: StatementId) -> Option<Vec<Key>> {
         let (tree, names, mut targets) = (self.view.tree(), self.view.names(), Vec::new());
         let local = |target: &Reference| {
             let symbol = names.symbol_at(id, target.parts[0].name.name).filter(|_| self.is_detailed)?;
-            (!names.symbol(symbol).is_dummy && !names.symbol(symbol).is_result).then(|| self.keys.symbol(symbol))
+            (!names.symbol(symbol).is_dummy && !names.symbol(symbol).is_result).then(|| self.keys.symbol_key(symbol))
         };
         let construct = tree.construct_of[id].map(|construct| &tree.constructs[construct]);
         let (mut first, mut last) = (
@@ -359,7 +369,8 @@ impl FactReader<'_> {
                 .map_or(id, |construct| construct.last),
         );
         // The test of a search loop controls the whole loop and its variable.
-        let search = construct.filter(|_| matches!(tree.statements[id].kind.executed(), StatementKind::Exit(None)));
+        let search =
+            construct.filter(|_| matches!(tree.statements[id].kind.executed_statement(), StatementKind::Exit(None)));
         if let Some(search) = search {
             (first, last) = (*search.headers.first()?, search.last);
             let StatementKind::Do { control: DoControl::Counted { variable, .. }, .. } = &tree.statements[first].kind
@@ -370,8 +381,8 @@ impl FactReader<'_> {
         }
         let stops = |name| is_named_like_stop(tree.names.text(name));
         let mut controlled = (first.index()..=last.index()).map(StatementId::new).filter(|&id| !self.root_only[id]);
-        for id in controlled.by_ref().take(MAX_CONTROLLED) {
-            match tree.statements[id].kind.executed() {
+        for id in controlled.by_ref().take(MAX_CONTROLLED_STATEMENTS) {
+            match tree.statements[id].kind.executed_statement() {
                 StatementKind::Call { procedure } if stops(procedure.parts[0].name.name) => {}
                 StatementKind::Assignment { target, .. } => targets.push(local(target)?),
                 StatementKind::Exit(None) if search.is_some() => {}

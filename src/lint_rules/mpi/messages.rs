@@ -17,17 +17,17 @@ use super::transfers::{Datatype, Operand, Transfer, Transfers};
 use crate::formats::items;
 
 /// The maximum number of statements before a message that are searched for a call that fills its buffer.
-const MAX_PREPARATION: usize = 8;
+const MAX_FILL_DISTANCE: usize = 8;
 
 /// Returns the M001 and M002 findings of a file, at most one for each statement.
 pub(super) fn findings(view: &FileView<'_>, transfers: &Transfers) -> Vec<Finding> {
     let (tree, keys, in_any_build) = (view.tree(), Keys::new(view), LazyCell::new(|| view.names_in_any_build()));
     let (mut findings, mut matching_choices) = (Vec::new(), FxHashSet::default());
     for (id, statement) in tree.statements.iter_enumerated() {
-        let StatementKind::Call { procedure: call } = statement.kind.executed() else { continue };
+        let StatementKind::Call { procedure: call } = statement.kind.executed_statement() else { continue };
         let site = CallSite { tree, names: view.names(), id, call };
         for buffer_transfers in
-            transfers.of_procedure(keys.callee(id, call)).chunk_by(|left, right| left.buffer == right.buffer)
+            transfers.for_procedure(keys.callee_key(id, call)).chunk_by(|left, right| left.buffer == right.buffer)
         {
             let Some(message) = site.message(buffer_transfers, &keys, transfers) else { continue };
             // Branches that send one buffer with different datatypes select the right one when the program runs.
@@ -56,7 +56,7 @@ struct Message<'t> {
     type_: ExpressionType,
     elements: Option<i64>,
     /// The ways in which the callee may transfer the buffer.
-    ways: Vec<(Transfer, Datatype)>,
+    transfers: Vec<(Transfer, Datatype)>,
 }
 
 #[derive(Clone, Copy)]
@@ -73,7 +73,7 @@ impl<'t> CallSite<'t> {
             .call
             .arguments()
             .map(|argument| argument.keyword.map(|keyword| key(self.tree.names.text(keyword.name))));
-        self.call.arguments().nth(operand.find(keywords)?)?.expression()
+        self.call.arguments().nth(operand.argument_index(keywords)?)?.expression()
     }
 
     fn constant(self, name: &str) -> Option<i64> {
@@ -82,7 +82,7 @@ impl<'t> CallSite<'t> {
     }
 
     fn count(self, transfer: Transfer) -> Option<i64> {
-        self.names.constant(self.tree, self.id, self.argument(transfer.count)?)
+        self.names.integer_constant(self.tree, self.id, self.argument(transfer.count)?)
     }
 
     fn symbol(self, reference: &Reference) -> Option<&'t Symbol> {
@@ -99,18 +99,18 @@ impl<'t> CallSite<'t> {
             let name = match transfer.datatype {
                 Operand::Fixed(name) => name,
                 operand => {
-                    keys.variable(self.id, self.argument(operand).filter(|argument| as_name(argument).is_some())?)?
+                    keys.variable_key(self.id, self.argument(operand).filter(|argument| as_name(argument).is_some())?)?
                 }
             };
             variants.extend(program_transfers.datatypes(name)?.into_iter().map(|datatype| (transfer, datatype)));
         }
         let context = ExpressionContext { tree: self.tree, resolved: self.names, statement: self.id };
         let (type_, elements) = (context.type_of(buffer)?, items::size(context, buffer));
-        Some(Message { buffer, reference, symbol, type_, elements, ways: variants })
+        Some(Message { buffer, reference, symbol, type_, elements, transfers: variants })
     }
 
     fn wrong_datatype(self, message: &Message<'_>) -> Option<Finding> {
-        let Message { reference, symbol, ways: ref variants, .. } = *message;
+        let Message { reference, symbol, transfers: ref variants, .. } = *message;
         let declared = self.names.type_of(self.tree, self.id, reference)?;
         let (type_, kind) = (message.type_.category, message.type_.kind.stated_bytes());
         // A complex number may be sent as two reals, and two reals as a complex number.
@@ -134,7 +134,7 @@ impl<'t> CallSite<'t> {
         let fault = format!("is {}, but is transferred as {}", message.type_, name.to_uppercase());
         let mut finding = self.finding(&MPI_DATATYPE, message, &fault, transfer.datatype);
         let (sent, bounds) = (size(mpi_type, bytes), symbol.shape.as_ref().and_then(|shape| shape.bounds.last()));
-        let is_ratio = |factor| self.names.constant(self.tree, self.id, factor) == Some(element_size / sent);
+        let is_ratio = |factor| self.names.integer_constant(self.tree, self.id, factor) == Some(element_size / sent);
         let is_scaled = self.argument(transfer.count).is_some_and(|count| match &count.kind {
             ExpressionKind::Binary(product) => product.operands().any(is_ratio),
             _ => is_ratio(count),
@@ -145,24 +145,24 @@ impl<'t> CallSite<'t> {
             && symbol.is_dummy
             && bounds.is_some_and(|last_dimension| last_dimension.upper.is_none_or(|upper| upper == 1));
         let is_overlay =
-            symbol.equivalenced || symbol.in_common && bounds.is_none() || is_open && part(mpi_type) != part(type_);
+            symbol.is_equivalenced || symbol.in_common && bounds.is_none() || is_open && part(mpi_type) != part(type_);
         let is_work_space = is_fixed && sent <= element_size && (bounds.is_some() || type_ == Character);
         let is_computed = transfer.is_reduced && [type_, mpi_type].map(part).contains(&Real);
         let may_count_parts = is_overlay || element_size == 1 || sent == 1 || is_scaled && !is_computed;
         if element_size == sent && !is_computed {
-            finding.lower(MpiReason::EqualSizes);
+            finding.lower_severity(MpiReason::EqualSizes);
         } else if is_work_space || count != Some(1) && may_count_parts {
-            finding.lower(MpiReason::RawStorage);
+            finding.lower_severity(MpiReason::RawStorage);
         }
         Some(finding)
     }
 
     fn short_count(self, message: &Message<'_>, keys: &Keys<'_>, program_transfers: &Transfers) -> Option<Finding> {
         let length = self.names.type_of(self.tree, self.id, message.reference)?.length?;
-        let is_array = self.names.shapes(self.tree, self.id, message.reference).last()?.is_some();
+        let is_array = self.names.part_shapes(self.tree, self.id, message.reference).last()?.is_some();
         let is_substring = message.reference.parts.last()?.lists.len() > usize::from(is_array);
         let mut character_transfers =
-            message.ways.iter().filter(|(_, (_, type_, _))| *type_ == Character).map(|&(transfer, _)| transfer);
+            message.transfers.iter().filter(|(_, (_, type_, _))| *type_ == Character).map(|&(transfer, _)| transfer);
         let transfer = character_transfers.clone().find(|transfer| transfer.is_sent_whole && !is_substring)?;
         let count =
             self.count(transfer).filter(|_| character_transfers.all(|variant| variant.count == transfer.count))?;
@@ -173,16 +173,17 @@ impl<'t> CallSite<'t> {
         let fault =
             (1..length).contains(&count).then(|| format!("has {length} characters, but the count is {count}"))?;
         let mut finding = self.finding(&MPI_COUNT, message, &fault, transfer.count);
-        finding.help("compute the count with LEN");
+        finding.set_help("compute the count with LEN");
         let part = [message.buffer, self.argument(transfer.count)?].map(|argument| Some(form(argument)));
         let fills_part = |statement: &Statement| {
             let StatementKind::Call { procedure } = &statement.kind else { return false };
             let passes =
                 |expected_form| procedure.arguments().any(|argument| argument.expression().map(form) == expected_form);
-            part.into_iter().all(passes) && program_transfers.of_procedure(keys.callee(self.id, procedure)).is_empty()
+            part.into_iter().all(passes)
+                && program_transfers.for_procedure(keys.callee_key(self.id, procedure)).is_empty()
         };
-        if self.tree.statements[..self.id].iter().rev().take(MAX_PREPARATION).any(fills_part) {
-            finding.lower(MpiReason::PartInUse);
+        if self.tree.statements[..self.id].iter().rev().take(MAX_FILL_DISTANCE).any(fills_part) {
+            finding.lower_severity(MpiReason::PartInUse);
         }
         Some(finding)
     }
@@ -193,10 +194,10 @@ impl<'t> CallSite<'t> {
         let mut finding = Finding::new(rule, location(self.tree.statements[self.id].span), format!("'{text}' {fault}"));
         let span = self.argument(faulty_operand).map_or(self.call.parts[0].name.span, |argument| argument.span);
         finding.blame(location(span), "does not match the buffer");
-        if let Some(declaration) = message.symbol.declared {
+        if let Some(declaration) = message.symbol.declaration_span {
             finding.cite(location(declaration), "declared here");
         }
-        finding.concerns(&text);
+        finding.add_subject(&text);
         finding
     }
 }

@@ -34,7 +34,7 @@ pub const REASONS: &[&str] = rules::MpiReason::IDENTIFIERS;
 pub struct Mpi {
     transfers: Transfers,
     /// The files that need a check, each with its M003 findings.
-    files: FxHashMap<PathBuf, Vec<Finding>>,
+    findings_by_file: FxHashMap<PathBuf, Vec<Finding>>,
 }
 
 impl ProgramFamily for Mpi {
@@ -49,10 +49,10 @@ impl ProgramFamily for Mpi {
             files.iter().flat_map(|&(path, facts)| facts.iter().map(move |procedure| (path, procedure))),
         );
         self.transfers = Transfers::new(&procedures);
-        self.files = broadcasts::findings(&procedures);
+        self.findings_by_file = broadcasts::findings(&procedures);
         for (path, procedure) in procedures {
-            if procedure.calls.iter().any(|call| !self.transfers.of_procedure(call.callee).is_empty()) {
-                self.files.entry(path.to_path_buf()).or_default();
+            if procedure.calls.iter().any(|call| !self.transfers.for_procedure(call.callee).is_empty()) {
+                self.findings_by_file.entry(path.to_path_buf()).or_default();
             }
         }
     }
@@ -64,7 +64,7 @@ impl Family for Mpi {
     }
 
     fn check(&self, file: &FileContext<'_>) -> Vec<Finding> {
-        let Some(findings) = self.files.get(file.view.path()) else { return Vec::new() };
+        let Some(findings) = self.findings_by_file.get(file.view.path()) else { return Vec::new() };
         let active =
             findings.iter().filter(|finding| file.view.is_active(&finding.location.path, finding.location.start.line));
         active.cloned().chain(messages::findings(file.view, &self.transfers)).collect()

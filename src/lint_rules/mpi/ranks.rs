@@ -6,7 +6,7 @@ use std::ops::Range;
 use camfort_semantics::flow::{Jumps, own_statements};
 use camfort_syntax::BinaryOperator::{And, Equal, Greater, GreaterEqual, Less, LessEqual, NotEqual, Or};
 use camfort_syntax::StatementKind::{Case, Cycle, ElseIf, Exit, GoTo, If, IfThen, Return, SelectCase, Stop};
-use camfort_syntax::forms::{Shifted, as_reference, unparenthesised};
+use camfort_syntax::forms::{ShiftedExpression, as_reference, unparenthesised};
 use camfort_syntax::{CaseRange, ConstructKind, Expression, ExpressionKind, StatementId, Tree, UnaryOperator};
 
 /// Parts of the usual names for a rank, and for a flag that is true on one rank.
@@ -14,7 +14,7 @@ const RANK_STEMS: [&str; 10] = ["rank", "root", "master", "main", "proc", "task"
 /// The usual names that are too short to be recognised as parts.
 const RANK_NAMES: [&str; 10] = ["me", "iam", "nid", "id", "my_id", "pe", "my_pe", "mpp_pe", "lwp", "lwm"];
 /// Parts of names that contain a stem, but stand for a number of ranks or for something unrelated.
-const OTHER_STEMS: [&str; 11] =
+const NON_RANK_STEMS: [&str; 11] =
     ["domain", "remain", "preproc", "postproc", "nproc", "ntask", "nnode", "procs", "tasks", "nodes", "ranks"];
 
 /// Tests whether an operand has a usual name for a rank, or for a flag that is true on one rank.
@@ -23,16 +23,16 @@ pub(super) fn is_named_like_rank(tree: &Tree, operand: &Expression) -> bool {
         .and_then(|reference| reference.parts.last())
         .map_or("", |part| tree.names.text(part.name.name));
     let has_any = |stems: &[&str]| stems.iter().any(|stem| name.contains(stem));
-    RANK_NAMES.contains(&name) || has_any(&RANK_STEMS) && (!has_any(&OTHER_STEMS) || name.starts_with("main"))
+    RANK_NAMES.contains(&name) || has_any(&RANK_STEMS) && (!has_any(&NON_RANK_STEMS) || name.starts_with("main"))
 }
 
-/// Visits each condition's [`selectors`], with its statement and the statements that only one rank executes if the
+/// Visits each condition's [`rank_selectors`], with its statement and the statements that only one rank executes if the
 /// selector is a rank. A one-line IF counts as its action, and a CASE with one value as a test for equality.
 pub(super) fn walk_guards(tree: &Tree, visit: &mut dyn FnMut(&Expression, StatementId, Range<StatementId>)) {
     let jumps =
         LazyCell::new(|| Vec::from_iter(own_statements(tree).iter().map(|statement| Jumps::new(tree, statement))));
     #[expect(clippy::wildcard_enum_match_arm, reason = "other statements may continue with the next statement")]
-    let destination = |jump: StatementId| match tree.statements[jump].kind.executed() {
+    let destination = |jump: StatementId| match tree.statements[jump].kind.executed_statement() {
         GoTo(label) => jumps[tree.unit_of[jump]?.index()].labelled(*label),
         Return(_) | Stop { .. } => {
             tree.unit_of[jump].map(|unit| tree.units[unit].contains.unwrap_or(tree.units[unit].last))
@@ -68,22 +68,22 @@ pub(super) fn walk_guards(tree: &Tree, visit: &mut dyn FnMut(&Expression, Statem
         for (outcome, branch) in
             [(true, id..next), (false, next..end)].into_iter().filter(|(_, branch)| !branch.is_empty())
         {
-            selectors(condition, outcome).into_iter().for_each(|operand| visit(operand, id, branch.clone()));
+            rank_selectors(condition, outcome).into_iter().for_each(|operand| visit(operand, id, branch.clone()));
         }
     }
 }
 
 /// Returns the operands that, if one is a rank or a flag for a rank, give a condition this outcome on only one rank.
-pub(super) fn selectors(condition: &Expression, outcome: bool) -> Vec<&Expression> {
+pub(super) fn rank_selectors(condition: &Expression, outcome: bool) -> Vec<&Expression> {
     let condition = unparenthesised(condition);
     if let ExpressionKind::Unary(UnaryOperator::Not, operand) = &condition.kind {
-        return selectors(operand, !outcome);
+        return rank_selectors(operand, !outcome);
     }
     let ExpressionKind::Binary(chain) = &condition.kind else { return Vec::from_iter(outcome.then_some(condition)) };
     let (operator, right) = &chain.rest[0];
-    let is_literal_one = || Shifted::new(right) == Shifted::literal(1);
+    let is_literal_one = || ShiftedExpression::new(right) == ShiftedExpression::literal(1);
     match (operator, outcome) {
-        (And, true) | (Or, false) => chain.operands().flat_map(|operand| selectors(operand, outcome)).collect(),
+        (And, true) | (Or, false) => chain.operands().flat_map(|operand| rank_selectors(operand, outcome)).collect(),
         (Equal | LessEqual, true) | (NotEqual | Greater, false) => chain.operands().collect(),
         (Less, true) | (GreaterEqual, false) if is_literal_one() => chain.operands().collect(),
         _ => Vec::new(),

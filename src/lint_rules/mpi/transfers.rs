@@ -10,7 +10,7 @@ use rustc_hash::FxHashMap;
 use super::facts::{Call, Key, ProcedureFacts, key};
 
 /// The maximum number of wrappers around an MPI call, and of copies of a datatype, that are followed.
-const MAX_DEPTH: usize = 4;
+const MAX_WRAPPER_DEPTH: usize = 4;
 
 /// MPI procedures with their first dummy arguments. A nonblocking version has the same ones.
 const SIGNATURES: &[(&str, &str)] = &[
@@ -33,7 +33,7 @@ const SIGNATURES: &[(&str, &str)] = &[
 pub(super) type Datatype = (&'static str, TypeCategory, i64);
 
 /// Returns the predefined datatype that a key stands for.
-fn predefined(name: Key) -> Option<Datatype> {
+fn predefined_datatype(name: Key) -> Option<Datatype> {
     let &(text, base, bytes) = MPI_DATATYPES.iter().find(|(text, ..)| key(text) == name)?;
     Some((text, SymbolType::plain(base).intrinsic()?.category, bytes))
 }
@@ -50,7 +50,7 @@ pub(super) enum Operand {
 
 impl Operand {
     /// Returns the index of the actual argument, given the keywords of a call.
-    pub(super) fn find(self, keywords: impl Iterator<Item = Option<Key>>) -> Option<usize> {
+    pub(super) fn argument_index(self, keywords: impl Iterator<Item = Option<Key>>) -> Option<usize> {
         let Operand::Argument(position, keyword) = self else { return None };
         keywords.enumerate().position(|(index, actual_keyword)| {
             actual_keyword.map_or(index == position, |actual_keyword| actual_keyword == keyword)
@@ -58,9 +58,9 @@ impl Operand {
     }
 
     /// Translates an operand of a callee to an operand of its caller.
-    fn through(self, call: &Call, caller: &ProcedureFacts) -> Operand {
+    fn translate_to_caller(self, call: &Call, caller: &ProcedureFacts) -> Operand {
         let Operand::Argument(..) = self else { return self };
-        let index = self.find(call.arguments.iter().map(|&(keyword, _)| keyword));
+        let index = self.argument_index(call.arguments.iter().map(|&(keyword, _)| keyword));
         let (_, actual) = index.map(|index| call.arguments[index]).unwrap_or_default();
         match caller.dummies.iter().enumerate().find(|(_, (_, dummy))| Some(*dummy) == actual) {
             Some((position, &(keyword, _))) => Operand::Argument(position, keyword),
@@ -111,7 +111,7 @@ pub(super) fn library_transfers() -> Vec<(Key, Transfer)> {
 /// The buffers of all procedures, and the values that variables may hold.
 #[derive(Default)]
 pub(super) struct Transfers {
-    procedures: FxHashMap<Key, BTreeSet<Transfer>>,
+    by_procedure: FxHashMap<Key, BTreeSet<Transfer>>,
     /// The names that are copied to each variable. `None` stands for any other value.
     values: FxHashMap<Key, BTreeSet<Option<Key>>>,
 }
@@ -119,20 +119,20 @@ pub(super) struct Transfers {
 impl Transfers {
     pub(super) fn new(program: &[(&Path, &ProcedureFacts)]) -> Self {
         let (mut table, mut pending) = (Transfers::default(), library_transfers());
-        for _ in 0..=MAX_DEPTH {
+        for _ in 0..=MAX_WRAPPER_DEPTH {
             pending
                 .drain(..)
-                .for_each(|(name, transfer)| _ = table.procedures.entry(name).or_default().insert(transfer));
+                .for_each(|(name, transfer)| _ = table.by_procedure.entry(name).or_default().insert(transfer));
             for (_, caller) in program {
                 for &(generic, specific) in &caller.generics {
                     let checked = |transfer| (generic, Transfer { is_type_checked: true, ..transfer });
-                    pending.extend(table.of_procedure(specific).into_iter().map(checked));
+                    pending.extend(table.for_procedure(specific).into_iter().map(checked));
                 }
                 for call in &caller.calls {
-                    for callee_transfer in table.of_procedure(call.callee) {
+                    for callee_transfer in table.for_procedure(call.callee) {
                         let [buffer, count, datatype] =
                             [callee_transfer.buffer, callee_transfer.count, callee_transfer.datatype]
-                                .map(|operand| operand.through(call, caller));
+                                .map(|operand| operand.translate_to_caller(call, caller));
                         if let Operand::Argument(..) = buffer {
                             let transfer = Transfer {
                                 buffer,
@@ -149,7 +149,7 @@ impl Transfers {
         }
         // If the versions of a wrapper order their arguments differently, a call does not show which one is the buffer.
         for (_, version) in program {
-            let Some(transfers) = table.procedures.get_mut(&key(&version.name)) else { continue };
+            let Some(transfers) = table.by_procedure.get_mut(&key(&version.name)) else { continue };
             for (position, &(keyword, _)) in version.dummies.iter().enumerate() {
                 transfers.retain(
                     |transfer| !matches!(transfer.buffer, Operand::Argument(buffer_position, name) if name == keyword && buffer_position != position),
@@ -169,20 +169,20 @@ impl Transfers {
     }
 
     /// Returns the transfers of a procedure, ordered by buffer.
-    pub(super) fn of_procedure(&self, name: Key) -> Vec<Transfer> {
-        self.procedures.get(&name).into_iter().flatten().copied().collect()
+    pub(super) fn for_procedure(&self, name: Key) -> Vec<Transfer> {
+        self.by_procedure.get(&name).into_iter().flatten().copied().collect()
     }
 
     /// Returns the predefined datatypes that a name may stand for, or `None` if it may have another value.
     pub(super) fn datatypes(&self, name: Key) -> Option<Vec<Datatype>> {
         let (mut datatypes, mut names) = (Vec::new(), BTreeSet::from([name]));
-        for _ in 0..MAX_DEPTH {
+        for _ in 0..MAX_WRAPPER_DEPTH {
             for name in std::mem::take(&mut names) {
                 let values = self.values.get(&name);
-                if let Some(datatype) = predefined(name) {
+                if let Some(datatype) = predefined_datatype(name) {
                     // A program may redefine MPI_REAL as another datatype.
                     datatypes.push(datatype);
-                    datatypes.extend(values.into_iter().flatten().filter_map(|&value| predefined(value?)));
+                    datatypes.extend(values.into_iter().flatten().filter_map(|&value| predefined_datatype(value?)));
                 } else {
                     names.extend(values?.iter().copied().collect::<Option<Vec<_>>>()?);
                 }

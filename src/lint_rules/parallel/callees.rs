@@ -1,7 +1,7 @@
 //! The procedure references of a statement, and the writes that a callee in the same file makes to its arguments and to
 //! static variables.
 
-use camfort_math::symbolic::{Condition, any_place};
+use camfort_math::symbolic::{Condition, any_variable};
 use camfort_semantics::names::{PartClass, SymbolId, SymbolKind};
 use camfort_semantics::procedures::ProcedureLocation;
 use camfort_semantics::values::accesses::{AccessKind, AccessSubscript, DataAccess, UnitAccesses, ValueOrigin};
@@ -41,10 +41,10 @@ pub(super) fn calls<'t>(file: &ParallelFile<'t>, statement: StatementId) -> Vec<
             }
             class => matches!(class, Some(PartClass::Function | PartClass::StatementFunction | PartClass::Unknown)),
         };
-        if access == Access::Called || !last.lists.is_empty() && !access.is_of_variable() && is_function() {
+        if access == Access::Called || !last.lists.is_empty() && !access.requires_variable() && is_function() {
             let symbol = resolved.symbol_at(statement, last.name.name).filter(|_| reference.parts.len() == 1);
             let location = symbol.and_then(|symbol| file.accesses.procedures.location(symbol));
-            let unit = if let Some(ProcedureLocation::Here(unit)) = location { Some(unit) } else { None };
+            let unit = if let Some(ProcedureLocation::ThisFile(unit)) = location { Some(unit) } else { None };
             calls.push(RegionCall { statement, reference, name, symbol, unit });
         }
     });
@@ -54,8 +54,9 @@ pub(super) fn calls<'t>(file: &ParallelFile<'t>, statement: StatementId) -> Vec<
 /// Tests whether a procedure has OpenMP directives or calls, by which it may synchronise or divide its work.
 pub(super) fn is_thread_aware(file: &ParallelFile<'_>, unit: UnitId) -> bool {
     let (bounds, directives) = (&file.tree.units[unit], &file.directives.all.raw);
-    let later_directives = directives[directives.partition_point(|directive| directive.next <= bounds.first)..].iter();
-    let mut own_directives = later_directives.take_while(|directive| directive.next <= bounds.last);
+    let later_directives =
+        directives[directives.partition_point(|directive| directive.next_statement <= bounds.first)..].iter();
+    let mut own_directives = later_directives.take_while(|directive| directive.next_statement <= bounds.last);
     let has_library_call = |id: StatementId| {
         let text = file.tree.source.statements.get(id.index()).map(|logical| file.tree.source.text(logical));
         text.is_some_and(|text| {
@@ -90,7 +91,7 @@ pub(super) fn dummy_write<'f>(
     let dummies = &tree.subprogram(id)?.dummies;
     let name = |dummy: &DummyArgument| if let DummyArgument::Name(name) = dummy { Some(*name) } else { None };
     let names = dummies.iter().map(|dummy| name(dummy).map_or("*", |name| tree.names.text(name.name)));
-    let index = call.reference.arguments().nth(position)?.dummy(position, names, &tree.names)?;
+    let index = call.reference.arguments().nth(position)?.dummy_index(position, names, &tree.names)?;
     let symbol = file.symbol(tree.units[id].last, name(dummies.get(index)?)?)?;
     let unit = file.accesses.unit(id);
     let is_of_dummy = |access: &&DataAccess| access.variable.symbol == symbol && access.variable.components.is_empty();
@@ -107,7 +108,7 @@ fn callee_write<'f>(
 ) -> CalleeWrite<'f> {
     let is_own_read =
         |other_access: &DataAccess| other_access.variable == access.variable && other_access.kind.may_read();
-    let operands = unit.within(access.statement..=access.statement);
+    let operands = unit.accesses_in(access.statement..=access.statement);
     let is_update = operands.iter().any(is_own_read);
     CalleeWrite {
         access,
@@ -161,13 +162,13 @@ pub(super) fn static_writes<'f>(file: &'f ParallelFile<'_>, first: UnitId) -> Ve
 fn is_static_write(file: &ParallelFile<'_>, unit: &UnitAccesses, access: &DataAccess) -> bool {
     let variable = file.resolved.symbol(access.variable.symbol);
     let starts_at_constant = |symbolic_variable| {
-        let value = unit.value(symbolic_variable);
+        let value = unit.value_info(symbolic_variable);
         let counter = value.scope.filter(|_| value.origin == ValueOrigin::Counter).map(|id| &unit.loops[id].counter);
         counter.and_then(Option::as_ref).is_some_and(|counter| counter.first.as_constant().is_some())
     };
     let is_same_in_every_call = |subscript: &AccessSubscript| match subscript {
         AccessSubscript::Index(index) => {
-            !any_place(index, &mut |symbolic_variable| !starts_at_constant(symbolic_variable))
+            !any_variable(index, &mut |symbolic_variable| !starts_at_constant(symbolic_variable))
         }
         AccessSubscript::Range(range) => range.lower.as_ref().is_none_or(|lower| lower.as_constant().is_some()),
         AccessSubscript::Within(_) => false,

@@ -41,9 +41,9 @@ impl NewClause {
     }
 }
 
-/// The advice to give a variable a new clause in the construct with the index `construct`.
+/// The advice to give a variable a new clause in the construct with the index `construct_index`.
 pub(super) struct ClauseAdvice {
-    pub construct: usize,
+    pub construct_index: usize,
     pub symbol: SymbolId,
     /// The name of the variable, in the letter case of the source.
     pub name: String,
@@ -74,8 +74,8 @@ pub(super) fn with_replacements(effects: &NestEffects<'_, '_, '_>, advised: Vec<
     for AdvisedFinding { finding, advice } in advised {
         if let Some(advice) = advice {
             let start =
-                DirectiveEdit::new(file, &nest.constructs[advice.construct], &advice).map(|edit| edit.span.start);
-            let key = (advice.construct, start, finding.rule, finding.severity);
+                DirectiveEdit::new(file, &nest.constructs[advice.construct_index], &advice).map(|edit| edit.span.start);
+            let key = (advice.construct_index, start, finding.rule, finding.severity);
             groups.entry(key).or_default().push((findings.len(), advice));
         }
         findings.push(finding);
@@ -94,10 +94,10 @@ pub(super) fn with_replacements(effects: &NestEffects<'_, '_, '_>, advised: Vec<
         let help = help(file, construct, &group_advice);
         for (&(index, _), obstacle) in members.iter().zip(obstacles) {
             let finding = &mut findings[index];
-            finding.help(&help);
+            finding.set_help(&help);
             finding.suggestions = Vec::from_iter(suggestion.clone());
             if suggestion.is_none() {
-                finding.withheld = Some(file.location(construct.span));
+                finding.withheld_replacement = Some(file.location(construct.span));
             } else if let Some(obstacle) = obstacle {
                 finding.withhold_replacement(&obstacle);
             }
@@ -109,8 +109,11 @@ pub(super) fn with_replacements(effects: &NestEffects<'_, '_, '_>, advised: Vec<
 fn help(file: &ParallelFile<'_>, construct: &ParallelConstruct<'_>, advice: &[&ClauseAdvice]) -> String {
     let target = if construct.directive.is_some() { "directive" } else { "DO statement" };
     let addition = format!("add '{}' to the {target}", new_clauses(file, construct, advice));
-    let moved_names: Vec<&str> =
-        advice.iter().filter(|advice| is_moved(construct, advice.symbol)).map(|advice| &*advice.name).collect();
+    let moved_names: Vec<&str> = advice
+        .iter()
+        .filter(|advice| must_leave_clause(construct, advice.symbol))
+        .map(|advice| &*advice.name)
+        .collect();
     match moved_names[..] {
         [] => addition,
         [name] => format!("remove '{name}' from its clause, and {addition}"),
@@ -132,9 +135,9 @@ fn new_clauses(file: &ParallelFile<'_>, construct: &ParallelConstruct<'_>, advic
 }
 
 /// Tests whether a variable has to leave a clause that lists it. A data clause of OpenACC stays.
-pub(super) fn is_moved(construct: &ParallelConstruct<'_>, symbol: SymbolId) -> bool {
+pub(super) fn must_leave_clause(construct: &ParallelConstruct<'_>, symbol: SymbolId) -> bool {
     let is_data_clause = |list: &Clause| matches!(list.name, "copy" | "copyout" | "create" | "present");
-    construct.listed(symbol).is_some_and(|attribute| !attribute.list.is_some_and(is_data_clause))
+    construct.listed_sharing(symbol).is_some_and(|attribute| !attribute.listing_clause.is_some_and(is_data_clause))
 }
 
 /// A change of one part of a directive, for any number of variables.
@@ -143,15 +146,16 @@ struct DirectiveEdit<'c, 'f> {
     /// The replaced text.
     span: Span,
     /// The clause that the variables leave, or `None` if the new clauses are appended.
-    old: Option<&'f Clause>,
+    old_clause: Option<&'f Clause>,
 }
 
 impl<'c, 'f> DirectiveEdit<'c, 'f> {
     /// Creates the edit for some advice. Returns `None` if the text comes from a macro, covers several lines, or names
     /// the variable only through its common block or a DO CONCURRENT locality.
     fn new(file: &ParallelFile<'_>, construct: &'c ParallelConstruct<'f>, advice: &ClauseAdvice) -> Option<Self> {
-        let old = match construct.listed(advice.symbol).filter(|_| is_moved(construct, advice.symbol)) {
-            Some(attribute) => Some(attribute.list.filter(|list| list.blocks.is_empty())?),
+        let old = match construct.listed_sharing(advice.symbol).filter(|_| must_leave_clause(construct, advice.symbol))
+        {
+            Some(attribute) => Some(attribute.listing_clause.filter(|list| list.common_blocks.is_empty())?),
             None => None,
         };
         let span = old.map_or(Span::new(construct.span.end, construct.span.end), |old| old.span);
@@ -159,18 +163,22 @@ impl<'c, 'f> DirectiveEdit<'c, 'f> {
             Some(directive) => directive.is_from_macro,
             None => file.tree.is_from_macro(construct.statements.start),
         };
-        (!is_from_macro && !file.text(span).contains(['\n', '\r'])).then_some(DirectiveEdit { construct, span, old })
+        (!is_from_macro && !file.text(span).contains(['\n', '\r'])).then_some(DirectiveEdit {
+            construct,
+            span,
+            old_clause: old,
+        })
     }
 
     fn suggestion(&self, file: &ParallelFile<'_>, advice: &[&ClauseAdvice]) -> Suggestion {
-        let before = self.old.map_or(Some(String::new()), |old| self.remainder(file, old, advice));
+        let before = self.old_clause.map_or(Some(String::new()), |old| self.remaining_clause(file, old, advice));
         let clauses: Vec<String> = before.into_iter().chain([new_clauses(file, self.construct, advice)]).collect();
         Suggestion { location: file.location(self.span), replacement: clauses.join(" ") }
     }
 
     /// Returns the old clause without the variables that leave it, or `None` if none stays.
-    fn remainder(&self, file: &ParallelFile<'_>, old: &Clause, advice: &[&ClauseAdvice]) -> Option<String> {
-        let removed_attributes = advice.iter().filter_map(|advice| self.construct.listed(advice.symbol));
+    fn remaining_clause(&self, file: &ParallelFile<'_>, old: &Clause, advice: &[&ClauseAdvice]) -> Option<String> {
+        let removed_attributes = advice.iter().filter_map(|advice| self.construct.listed_sharing(advice.symbol));
         let removed_starts: Vec<u32> = removed_attributes.map(|attribute| attribute.span.start).collect();
         let remaining_items = old.items.iter().filter(|item| !removed_starts.contains(&item.span.start));
         let remaining_items: Vec<String> = remaining_items.map(|item| file.text(item.span)).collect();

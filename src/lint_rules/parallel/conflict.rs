@@ -6,8 +6,8 @@
 //! parallel loop is also counted from its end, which handles subscripts such as `a(n)` and `a(n+1-i)`.
 
 use camfort_math::symbolic::{
-    Atom, Condition, Relation, SymbolicVariable, Term, any_place, constant, difference, place_term, places_of,
-    substitute,
+    Atom, Condition, Relation, SymbolicVariable, Term, any_variable, collect_variables, constant, difference,
+    substitute, variable_term,
 };
 use camfort_semantics::values::accesses::{AccessLoopId, AccessSubscript, DataAccess, LoopCounter, UnitAccesses};
 use camfort_solve::conditions::{ConditionSolver, Model, Satisfiable};
@@ -21,11 +21,11 @@ use super::invariance::Invariance;
 const MAX_PAIRS: usize = 20_000;
 
 /// The minimum number of iterations that a parallel loop of unknown length is assumed to have.
-const LONG_LOOP: i64 = 4096;
+const LONG_LOOP_ITERATIONS: i64 = 4096;
 
 /// In a loop of unknown length, a conflict must occur within this many iterations to be reported. The value is much
-/// less than `LONG_LOOP`, so a conflict that needs one particular loop length is not found.
-const NEAR_START: i64 = 32;
+/// less than `LONG_LOOP_ITERATIONS`, so a conflict that needs one particular loop length is not found.
+const MAX_CONFLICT_ITERATION: i64 = 32;
 
 /// An access to a variable, together with the enclosing loops whose iterations run in parallel.
 #[derive(Clone, Copy)]
@@ -59,13 +59,13 @@ pub(super) struct ElementConflict {
 pub(super) struct ConflictFinder<'n, 'f, 't> {
     pub invariance: Invariance<'n, 'f, 't>,
     solver: ConditionSolver,
-    pairs: usize,
+    examined_pairs: usize,
 }
 
 impl<'n, 'f, 't> ConflictFinder<'n, 'f, 't> {
     /// Creates a dependence test with its own work limit.
     pub(super) fn new(invariance: Invariance<'n, 'f, 't>) -> Self {
-        ConflictFinder { solver: invariance.nest.file.solver(), invariance, pairs: 0 }
+        ConflictFinder { solver: invariance.nest.file.solver(), invariance, examined_pairs: 0 }
     }
 
     /// Returns a conflict between two accesses to one variable, if one is certain. Both executions are in the same
@@ -79,8 +79,8 @@ impl<'n, 'f, 't> ConflictFinder<'n, 'f, 't> {
         if concurrency != Concurrency::Any && is_owned_by_iteration(self.invariance.nest.unit, pair) {
             return None;
         }
-        self.pairs += 1;
-        if limits::exceeds!(self.pairs, MAX_PAIRS) {
+        self.examined_pairs += 1;
+        if limits::exceeds!(self.examined_pairs, MAX_PAIRS) {
             return None;
         }
         let may_reverse = concurrency == Concurrency::Different && pair[0].loops == pair[1].loops;
@@ -90,10 +90,14 @@ impl<'n, 'f, 't> ConflictFinder<'n, 'f, 't> {
             let first = AccessInstance::new(&self.invariance, pair[0], start, false, first_reversed)?;
             let second = AccessInstance::new(&self.invariance, pair[1], start, true, second_reversed)?;
             let Some(same_element) = same_element(&first, &second) else { continue };
-            let condition =
-                Condition::all([first.domain()?, second.domain()?, same_element, order(&first, &second, concurrency)?]);
+            let condition = Condition::all([
+                first.domain()?,
+                second.domain()?,
+                same_element,
+                concurrency_condition(&first, &second, concurrency)?,
+            ]);
             let Satisfiable::Model(model) = self.solver.satisfiable(&condition) else { continue };
-            let mut iterations = [first.iteration(&model), second.iteration(&model)];
+            let mut iterations = [first.format_iteration(&model), second.format_iteration(&model)];
             if std::ptr::eq(pair[0].access, pair[1].access) {
                 iterations.sort_by(|left, right| (left.len(), left).cmp(&(right.len(), right)));
             }
@@ -111,7 +115,7 @@ impl<'n, 'f, 't> ConflictFinder<'n, 'f, 't> {
 /// `a(i) = a(i) + 1`.
 fn is_owned_by_iteration(unit: &UnitAccesses, [first, second]: [ParallelAccess<'_>; 2]) -> bool {
     let owns = |&id: &AccessLoopId| {
-        let counter = unit.loops[id].counter.as_ref().map(|counter| place_term(counter.variable));
+        let counter = unit.loops[id].counter.as_ref().map(|counter| variable_term(counter.variable));
         first.access.subscripts.iter().zip(&second.access.subscripts).any(|(left, right)| {
             matches!((left, &counter), (AccessSubscript::Index(index), Some(counter)) if index.has_same_terms(counter))
                 && left == right
@@ -125,14 +129,14 @@ fn is_owned_by_iteration(unit: &UnitAccesses, [first, second]: [ParallelAccess<'
 struct AccessInstance<'a, 'f, 't> {
     invariance: &'a Invariance<'a, 'f, 't>,
     unit: &'a UnitAccesses,
-    of: ParallelAccess<'a>,
+    access: ParallelAccess<'a>,
     /// Whether this is the second of two executions, which uses a separate copy of each varying symbolic variable.
-    is_twin: bool,
+    is_second: bool,
     /// The value of each loop counter. In these terms, the counter's own symbolic variable stands for the number of
     /// completed iterations.
     counters: FxHashMap<SymbolicVariable, Term>,
     /// The variables for iteration counts that can become arbitrarily large if the loop bounds are large enough.
-    steps: Vec<SymbolicVariable>,
+    unbounded_counts: Vec<SymbolicVariable>,
     ranges: Vec<Condition>,
 }
 
@@ -146,9 +150,12 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
     ) -> Option<Self> {
         let unit = invariance.nest.unit;
         let (counters, steps, ranges) = (FxHashMap::default(), Vec::new(), Vec::new());
-        let mut execution = AccessInstance { invariance, unit, of: access, is_twin, counters, steps, ranges };
-        let loops: Vec<AccessLoopId> =
-            unit.chain(access.access.innermost).filter(|&id| unit.loops[id].header >= start).collect();
+        let mut execution =
+            AccessInstance { invariance, unit, access, is_second: is_twin, counters, unbounded_counts: steps, ranges };
+        let loops: Vec<AccessLoopId> = unit
+            .loop_and_ancestors(access.access.innermost_loop)
+            .filter(|&id| unit.loops[id].header >= start)
+            .collect();
         if !access.loops.iter().all(|id| loops.contains(id) && unit.loops[*id].counter.is_some()) {
             return None;
         }
@@ -162,43 +169,46 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
     }
 
     fn add_counter(&mut self, counter: &LoopCounter, is_parallel: bool, is_reversed: bool) -> Option<()> {
-        let own_variable = self.own(counter.variable);
+        let own_variable = self.instance_variable(counter.variable);
         let Some(step) = counter.step else {
-            self.counters.insert(counter.variable, place_term(own_variable));
+            self.counters.insert(counter.variable, variable_term(own_variable));
             return Some(());
         };
         let (first, limit) = (self.term(&counter.first)?, self.term(&counter.limit)?);
-        if is_parallel && self.is_twin {
+        if is_parallel && self.is_second {
             // All threads agree on the bounds of a parallel loop, even if each has its own copies of their variables.
             let mut variables = Vec::new();
-            [&counter.first, &counter.limit].into_iter().for_each(|bound| places_of(bound, &mut variables));
+            [&counter.first, &counter.limit].into_iter().for_each(|bound| collect_variables(bound, &mut variables));
             variables.retain(|variable| !self.counters.contains_key(variable) && self.is_varying(*variable));
-            let equalities = variables
-                .into_iter()
-                .map(|variable| Condition::equal(&place_term(variable), &place_term(self.own(variable))));
+            let equalities = variables.into_iter().map(|variable| {
+                Condition::equal(&variable_term(variable), &variable_term(self.instance_variable(variable)))
+            });
             let equalities: Vec<Condition> = equalities.collect::<Option<_>>()?;
             self.ranges.extend(equalities);
         }
         let is_reversed = is_reversed && matches!(step, 1 | -1);
         let (first, limit, step) = if is_reversed { (limit, first, -step) } else { (first, limit, step) };
-        let value = first.clone().checked_add_multiple(&place_term(own_variable), step)?;
+        let value = first.clone().checked_add_multiple(&variable_term(own_variable), step)?;
         let left = difference(&limit, &value)?.checked_mul(step.signum())?;
         self.ranges
-            .extend([place_term(own_variable), left].map(|term| Condition::compare(Relation::NotNegative, term)));
+            .extend([variable_term(own_variable), left].map(|term| Condition::compare(Relation::NotNegative, term)));
         let length = difference(&limit, &first)?.checked_mul(step.signum())?;
-        if any_place(&length, &mut |variable| !self.steps.contains(&variable)) {
-            self.ranges.push(Condition::at_most(&place_term(own_variable), &constant(NEAR_START))?);
+        if any_variable(&length, &mut |variable| !self.unbounded_counts.contains(&variable)) {
+            self.ranges.push(Condition::at_most(&variable_term(own_variable), &constant(MAX_CONFLICT_ITERATION))?);
             // A length such as `min(n, 4)` cannot be large.
             if is_parallel && length.atoms().all(|atom| matches!(atom, Atom::SymbolicVariable(_))) {
-                self.ranges.push(Condition::at_most(&constant(LONG_LOOP.checked_mul(step.checked_abs()?)?), &length)?);
+                self.ranges.push(Condition::at_most(
+                    &constant(LONG_LOOP_ITERATIONS.checked_mul(step.checked_abs()?)?),
+                    &length,
+                )?);
             }
         }
         // A limit that each iteration computes may be the size of a block, so at most two iterations are assumed.
         if !is_parallel && self.has_varying_value(&limit) {
-            self.ranges.push(Condition::at_most(&place_term(own_variable), &constant(1))?);
+            self.ranges.push(Condition::at_most(&variable_term(own_variable), &constant(1))?);
         }
         if self.is_extensible(&first, &limit) {
-            self.steps.push(own_variable);
+            self.unbounded_counts.push(own_variable);
         }
         self.counters.insert(counter.variable, value);
         Some(())
@@ -207,28 +217,31 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
     /// Tests whether a loop's range may be assumed to be arbitrarily long. That is not so for a block such as
     /// `jb : jb+len-1`, because its length is probably related to the step of `jb`.
     fn is_extensible(&self, first: &Term, limit: &Term) -> bool {
-        let has_step = |term: &Term| any_place(term, &mut |variable| self.steps.contains(&variable));
-        let has_other = |term: &Term| any_place(term, &mut |variable| !self.steps.contains(&variable));
+        let has_step = |term: &Term| any_variable(term, &mut |variable| self.unbounded_counts.contains(&variable));
+        let has_other = |term: &Term| any_variable(term, &mut |variable| !self.unbounded_counts.contains(&variable));
         let is_block = has_step(limit) && difference(limit, first).is_none_or(|length| has_other(&length));
         !(is_block || has_step(first) && self.has_varying_value(limit))
     }
 
     /// Tests whether a term uses a value, other than a loop counter, that differs between threads or iterations.
     fn has_varying_value(&self, term: &Term) -> bool {
-        any_place(term, &mut |variable| !self.steps.contains(&variable) && self.is_varying(self.original(variable)))
+        any_variable(term, &mut |variable| {
+            !self.unbounded_counts.contains(&variable) && self.is_varying(self.original_variable(variable))
+        })
     }
 
-    fn own(&self, variable: SymbolicVariable) -> SymbolicVariable {
-        if self.is_twin { self.unit.twin(variable) } else { variable }
+    fn instance_variable(&self, variable: SymbolicVariable) -> SymbolicVariable {
+        if self.is_second { self.unit.twin(variable) } else { variable }
     }
 
-    fn original(&self, variable: SymbolicVariable) -> SymbolicVariable {
+    fn original_variable(&self, variable: SymbolicVariable) -> SymbolicVariable {
         let offset = self.unit.twin(SymbolicVariable(0)).0;
         SymbolicVariable(variable.0.checked_sub(offset).unwrap_or(variable.0))
     }
 
     fn value(&self, variable: SymbolicVariable) -> Option<Term> {
-        let fallback = || place_term(self.invariance.representative(variable).unwrap_or(self.own(variable)));
+        let fallback =
+            || variable_term(self.invariance.representative(variable).unwrap_or(self.instance_variable(variable)));
         Some(self.counters.get(&variable).cloned().unwrap_or_else(fallback))
     }
 
@@ -237,7 +250,7 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
     }
 
     fn domain(&self) -> Option<Condition> {
-        let tests = self.invariance.inner_tests(&self.of.access.guard);
+        let tests = self.invariance.inner_tests(&self.access.access.guard);
         let tests: Option<Vec<_>> = tests.map(|test| test.substitute(&|variable| self.value(variable))).collect();
         Some(Condition::all(tests?.into_iter().chain(self.ranges.iter().cloned())))
     }
@@ -247,8 +260,8 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
     }
 
     fn is_data_dependent(&self) -> bool {
-        let mut tests = self.invariance.inner_tests(&self.of.access.guard);
-        tests.any(|test| test.any_place(&mut |variable| self.is_varying(variable)))
+        let mut tests = self.invariance.inner_tests(&self.access.access.guard);
+        tests.any(|test| test.any_variable(&mut |variable| self.is_varying(variable)))
     }
 
     fn is_selective(&self) -> bool {
@@ -256,33 +269,33 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
             Condition::Compare(Relation::Zero, term) => {
                 let is_changing = |variable| self.is_varying(variable) || self.counters.contains_key(&variable);
                 // A comparison with a constant tests for a category, such as a type of surface.
-                term.atoms().count() > 1 && any_place(term, &mut { is_changing })
+                term.atoms().count() > 1 && any_variable(term, &mut { is_changing })
             }
             Condition::Logical(variable, true) => {
-                self.is_varying(*variable) && self.unit.value(*variable).text.contains("==")
+                self.is_varying(*variable) && self.unit.value_info(*variable).text.contains("==")
             }
             _ => false,
         };
-        self.invariance.inner_tests(&self.of.access.guard).flat_map(Condition::disjuncts).any(is_equality)
+        self.invariance.inner_tests(&self.access.access.guard).flat_map(Condition::disjuncts).any(is_equality)
     }
 
     /// Returns the counter of each parallel loop, with its value in this execution.
     fn counter_values(&self) -> impl Iterator<Item = (&LoopCounter, &Term)> {
-        let counters = self.of.loops.iter().filter_map(|&id| self.unit.loops[id].counter.as_ref());
+        let counters = self.access.loops.iter().filter_map(|&id| self.unit.loops[id].counter.as_ref());
         counters.filter_map(|counter| Some((counter, self.counters.get(&counter.variable)?)))
     }
 
     /// Formats the iteration that a solver model describes, such as `j = js+1`.
-    fn iteration(&self, model: &Model) -> String {
+    fn format_iteration(&self, model: &Model) -> String {
         let number = |variable: SymbolicVariable| {
-            let is_step = self.counters.contains_key(&self.original(variable));
+            let is_step = self.counters.contains_key(&self.original_variable(variable));
             is_step.then(|| constant(model.get(&variable).copied().unwrap_or(0)))
         };
         let values =
             self.counter_values().filter(|(counter, _)| counter.step.is_some()).filter_map(|(counter, value)| {
                 Some(format!(
                     "{} = {}",
-                    self.unit.value(counter.variable).text,
+                    self.unit.value_info(counter.variable).text,
                     self.unit.term_text(&substitute(value, &number)?)
                 ))
             });
@@ -309,11 +322,13 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
 fn same_element(first: &AccessInstance<'_, '_, '_>, second: &AccessInstance<'_, '_, '_>) -> Option<Condition> {
     let is_decided = |left: &Option<Term>, right: &Option<Term>| match (left, right) {
         (Some(left), Some(right)) => difference(left, right).is_some_and(|distance| {
-            !any_place(&distance, &mut |variable| !first.steps.contains(&variable) && !second.steps.contains(&variable))
+            !any_variable(&distance, &mut |variable| {
+                !first.unbounded_counts.contains(&variable) && !second.unbounded_counts.contains(&variable)
+            })
         }),
         (left, right) => left.is_none() && right.is_none(),
     };
-    let (left, right) = (&first.of.access.subscripts, &second.of.access.subscripts);
+    let (left, right) = (&first.access.access.subscripts, &second.access.access.subscripts);
     let mut parts = Vec::new();
     for (first_subscript, second_subscript) in left.iter().zip(right) {
         let (first_bounds, second_bounds) = (first.bounds(first_subscript)?, second.bounds(second_subscript)?);
@@ -338,19 +353,22 @@ fn same_element(first: &AccessInstance<'_, '_, '_>, second: &AccessInstance<'_, 
 }
 
 /// Returns the condition that two executions may run at the same time.
-fn order(
+fn concurrency_condition(
     first: &AccessInstance<'_, '_, '_>,
     second: &AccessInstance<'_, '_, '_>,
     concurrency: Concurrency,
 ) -> Option<Condition> {
     let mut pairs = first.counter_values().zip(second.counter_values());
     let steps = |first_counter: &LoopCounter, second_counter: &LoopCounter| {
-        difference(&place_term(second.own(second_counter.variable)), &place_term(first.own(first_counter.variable)))
+        difference(
+            &variable_term(second.instance_variable(second_counter.variable)),
+            &variable_term(first.instance_variable(first_counter.variable)),
+        )
     };
     match concurrency {
         Concurrency::Any => Some(Condition::True),
         Concurrency::Different => {
-            let is_one_loop = first.of.loops == second.of.loops;
+            let is_one_loop = first.access.loops == second.access.loops;
             let distances = pairs
                 .map(|(left, right)| if is_one_loop { difference(left.1, right.1) } else { steps(left.0, right.0) });
             let tests = distances.map(|distance| Some(Condition::compare(Relation::NotZero, distance?)));

@@ -4,7 +4,7 @@
 //! is used. The solver is asked for an element and a path on which no write covers the use. A recurrence such as
 //! `w(k) = w(k-1)` is not recognised, so its array counts as not covered.
 
-use camfort_math::symbolic::{Condition, SymbolicVariable, Term, place_term};
+use camfort_math::symbolic::{Condition, SymbolicVariable, Term, variable_term};
 use camfort_semantics::names::{Symbol, SymbolId};
 use camfort_semantics::procedures::Sharing;
 use camfort_semantics::values::accesses::{AccessKind, AccessSubscript, DataAccess, SymbolicRange};
@@ -20,7 +20,7 @@ use super::nest::{ConstructNest, ParallelConstruct};
 pub(super) struct VariableFlow<'a, 'n, 'f, 't> {
     effects: &'a NestEffects<'n, 'f, 't>,
     nest: &'n ConstructNest<'f, 't>,
-    index: usize,
+    construct_index: usize,
     construct: &'n ParallelConstruct<'f>,
     symbol: SymbolId,
     variable: &'t Symbol,
@@ -32,15 +32,15 @@ impl<'a, 'n, 'f, 't> VariableFlow<'a, 'n, 'f, 't> {
     pub(super) fn new(effects: &'a NestEffects<'n, 'f, 't>, index: usize, symbol: SymbolId) -> Self {
         let nest = effects.nest;
         let (construct, variable) = (&nest.constructs[index], nest.file.resolved.symbol(symbol));
-        VariableFlow { effects, nest, index, construct, symbol, variable, solver: nest.file.solver() }
+        VariableFlow { effects, nest, construct_index: index, construct, symbol, variable, solver: nest.file.solver() }
     }
 
     /// Tests whether each iteration or thread sets every element before it uses that element. If the copies are
     /// initialised, a use is also harmless where no iteration changes the variable.
     pub(super) fn sets_before_use(&mut self, is_initialised: bool) -> bool {
-        let accesses = self.inside();
+        let accesses = self.accesses_inside();
         let premise = if is_initialised {
-            let invariance = Invariance::new(self.effects, self.index);
+            let invariance = Invariance::new(self.effects, self.construct_index);
             let changes = accesses.iter().filter(|access| access.kind.may_change());
             Condition::any(changes.map(|change| invariance.invariant_part(&change.guard)).collect::<Vec<_>>())
         } else {
@@ -53,38 +53,47 @@ impl<'a, 'n, 'f, 't> VariableFlow<'a, 'n, 'f, 't> {
 
     /// Tests whether every iteration of a loop construct sets the whole variable.
     pub(super) fn is_set_by_every_iteration(&mut self) -> bool {
-        let accesses = self.inside();
+        let accesses = self.accesses_inside();
         let (Some(&id), Some(&first)) = (self.construct.loops.last(), accesses.first()) else { return false };
         let (innermost, body) = (Some(id), &self.nest.unit.loops[id]);
         let subscripts = vec![AccessSubscript::Range(SymbolicRange::default()); first.subscripts.len()];
-        let at_end =
-            DataAccess { statement: body.last, subscripts, innermost, guard: body.guard.clone(), ..first.clone() };
+        let at_end = DataAccess {
+            statement: body.last,
+            subscripts,
+            innermost_loop: innermost,
+            guard: body.guard.clone(),
+            ..first.clone()
+        };
         self.is_covered(&at_end, &accesses, &Condition::True)
     }
 
     /// Tests whether anything may use the value that the variable has at the end of the construct.
     pub(super) fn may_be_used_afterwards(&mut self) -> bool {
         let (nest, file, variable) = (self.nest, self.nest.file, self.variable);
-        let (statements, bounds) = (&self.construct.statements, &file.tree.units[nest.id]);
-        let enclosing_loop = nest.unit.points(statements.start).first().and_then(|point| point.innermost);
-        let first_reachable =
-            nest.unit.chain(enclosing_loop).last().map_or(statements.end - 1, |id| nest.unit.loops[id].header);
-        if !file.accesses.procedures.is_local(nest.id, variable)
+        let (statements, bounds) = (&self.construct.statements, &file.tree.units[nest.unit_id]);
+        let enclosing_loop = nest.unit.points(statements.start).first().and_then(|point| point.innermost_loop);
+        let first_reachable = nest
+            .unit
+            .loop_and_ancestors(enclosing_loop)
+            .last()
+            .map_or(statements.end - 1, |id| nest.unit.loops[id].header);
+        if !file.accesses.procedures.is_local(nest.unit_id, variable)
             || variable.is_dummy
             || variable.is_result
             || variable.in_common
-            || file.is_used_inside(nest.id, self.symbol)
+            || file.is_used_by_internal(nest.unit_id, self.symbol)
             || file.accesses.hidden.may_hide(variable.name, first_reachable, bounds.last)
         {
             return true;
         }
         let is_original = |access: &&DataAccess| {
             let has_copy = |index: usize| {
-                let clause = nest.constructs[index].attribute(self.symbol);
+                let clause = nest.constructs[index].sharing(self.symbol);
                 !nest.constructs[index].statements.contains(&statements.start)
                     && clause.is_some_and(|clause| clause.sharing == Sharing::Private)
             };
-            access.variable.symbol == self.symbol && !nest.chain(nest.innermost(access.statement)).any(has_copy)
+            access.variable.symbol == self.symbol
+                && !nest.ancestors(nest.innermost_construct(access.statement)).any(has_copy)
         };
         let outside_accesses = nest.unit.accesses.iter().filter(|access| !statements.contains(&access.statement));
         let (before, after): (Vec<_>, Vec<_>) =
@@ -92,8 +101,8 @@ impl<'a, 'n, 'f, 't> VariableFlow<'a, 'n, 'f, 't> {
         let is_repeated = variable.is_saved || nest.unit.cycle_around(statements.start).is_some();
         let is_exposed_before = (0..before.len()).any(|position| {
             // The write must be executed again between the construct and the use.
-            let common = nest.unit.common_loop(before[position].innermost, enclosing_loop);
-            let first = before[..position].partition_point(|write| !nest.unit.is_inside(write.innermost, common));
+            let common = nest.unit.common_loop(before[position].innermost_loop, enclosing_loop);
+            let first = before[..position].partition_point(|write| !nest.unit.is_inside(write.innermost_loop, common));
             self.is_use(before[position])
                 && (is_repeated || common.is_some())
                 && !self.is_covered(before[position], &before[first..position], &Condition::True)
@@ -104,7 +113,7 @@ impl<'a, 'n, 'f, 't> VariableFlow<'a, 'n, 'f, 't> {
             })
     }
 
-    fn inside(&self) -> Vec<&'f DataAccess> {
+    fn accesses_inside(&self) -> Vec<&'f DataAccess> {
         let accesses = self.nest.accesses_in(&self.construct.statements).iter();
         accesses.filter(|access| access.variable.symbol == self.symbol).collect()
     }
@@ -116,7 +125,7 @@ impl<'a, 'n, 'f, 't> VariableFlow<'a, 'n, 'f, 't> {
             return false;
         }
         if self.variable.is_pointer {
-            let kind = self.nest.file.tree.statements[access.statement].kind.executed();
+            let kind = self.nest.file.tree.statements[access.statement].kind.executed_statement();
             return access.kind == AccessKind::Allocate
                 || matches!(kind, StatementKind::PointerAssignment { target, .. }
                     if target.parts[0].name.span.start == access.span.start);
@@ -146,15 +155,15 @@ impl<'a, 'n, 'f, 't> VariableFlow<'a, 'n, 'f, 't> {
         });
         let is_accessed = self.has_element(&ranges.collect::<Vec<_>>());
         let is_in_bounds = unit.bounds.get(&self.symbol).and_then(|bounds| self.has_element(bounds));
-        let conditions = [premise.clone(), unit.domain(usage), covered.not()].into_iter();
+        let conditions = [premise.clone(), unit.execution_condition(usage), covered.not()].into_iter();
         self.solver.is_impossible(&conditions.chain(is_accessed).chain(is_in_bounds).collect::<Vec<_>>())
     }
 
     /// Returns the condition under which a write has certainly set the element in question when `usage` is reached.
     fn sets_element(&self, write: &DataAccess, usage: &DataAccess) -> Option<Condition> {
         let unit = self.nest.unit;
-        let common = unit.common_loop(write.innermost, usage.innermost);
-        if write.guard.any_place(&mut |variable| !unit.is_fixed_in(variable, common)) {
+        let common = unit.common_loop(write.innermost_loop, usage.innermost_loop);
+        if write.guard.any_variable(&mut |variable| !unit.is_fixed_in(variable, common)) {
             return None;
         }
         let mut unconditional = DataAccess { guard: Condition::True, kind: AccessKind::Write, ..write.clone() };
@@ -163,7 +172,7 @@ impl<'a, 'n, 'f, 't> VariableFlow<'a, 'n, 'f, 't> {
         }
         let section = Some(unit.section(&unconditional, common)).filter(|section| section.is_exact)?;
         let mut conditions = vec![write.guard.clone(), self.has_element(&section.ranges)?];
-        for id in unit.chain(write.innermost).take_while(|&id| Some(id) != common) {
+        for id in unit.loop_and_ancestors(write.innermost_loop).take_while(|&id| Some(id) != common) {
             let (lower, upper) = unit.loops[id].counter.as_ref()?.bounds()?;
             conditions.push(Condition::at_most(lower, upper)?);
         }
@@ -183,6 +192,6 @@ impl<'a, 'n, 'f, 't> VariableFlow<'a, 'n, 'f, 't> {
 
     /// Returns one subscript of the element in question: a symbolic variable that no term of the unit uses.
     fn element_index(&self, dimension: u32) -> Term {
-        place_term(self.nest.unit.twin(SymbolicVariable(dimension)))
+        variable_term(self.nest.unit.twin(SymbolicVariable(dimension)))
     }
 }

@@ -17,10 +17,10 @@ use super::rules::DATA_CLAUSE_TOO_SMALL;
 
 /// An explicit lower or upper bound of an array section in a data clause.
 struct SectionBound<'f> {
-    construct: usize,
+    construct_index: usize,
     clause: &'f Clause,
     /// The span of the whole array section.
-    item: Span,
+    section_span: Span,
     symbol: SymbolId,
     dimension: usize,
     is_upper: bool,
@@ -33,17 +33,20 @@ pub(super) fn findings(nest: &ConstructNest<'_, '_>) -> Vec<Finding> {
     if bounds.is_empty() {
         return Vec::new();
     }
-    let probes: Vec<(StatementId, &Expression)> =
-        bounds.iter().map(|bound| (nest.constructs[bound.construct].statements.start, bound.expression)).collect();
-    let (unit, values) = nest.file.accesses.unit_with_values(nest.id, &probes);
+    let probes: Vec<(StatementId, &Expression)> = bounds
+        .iter()
+        .map(|bound| (nest.constructs[bound.construct_index].statements.start, bound.expression))
+        .collect();
+    let (unit, values) = nest.file.accesses.unit_with_values(nest.unit_id, &probes);
     let mut findings = Vec::new();
     let mut reported = None;
     for (bound, value) in bounds.iter().zip(values) {
-        let Some(value) = value.filter(|_| reported != Some(bound.item)) else { continue };
-        if let Some(finding) = bound.outside_array(nest, &unit, &value).or_else(|| bound.too_small(nest, &unit, &value))
+        let Some(value) = value.filter(|_| reported != Some(bound.section_span)) else { continue };
+        if let Some(finding) =
+            bound.outside_array_finding(nest, &unit, &value).or_else(|| bound.too_small_finding(nest, &unit, &value))
         {
             findings.push(finding);
-            reported = Some(bound.item);
+            reported = Some(bound.section_span);
         }
     }
     findings
@@ -56,7 +59,7 @@ fn is_data_clause(api: Option<DirectiveApi>, clause: &Clause) -> bool {
 
 fn section_bounds<'f>(nest: &ConstructNest<'f, '_>) -> Vec<SectionBound<'f>> {
     let mut bounds = Vec::new();
-    for (index, construct) in nest.understood() {
+    for (index, construct) in nest.analysable_constructs() {
         let clauses = construct.directive.into_iter().flat_map(|directive| &directive.clauses);
         for clause in clauses.filter(|clause| is_data_clause(nest.api, clause)) {
             for (item, reference) in clause.items.iter().zip(clause.references()) {
@@ -66,9 +69,9 @@ fn section_bounds<'f>(nest: &ConstructNest<'f, '_>) -> Vec<SectionBound<'f>> {
                     let ArgumentValue::Section(section) = &subscript.value else { continue };
                     for (is_upper, expression) in [(false, &section.lower), (true, &section.upper)] {
                         let bound = |expression| SectionBound {
-                            construct: index,
+                            construct_index: index,
                             clause,
-                            item: item.span,
+                            section_span: item.span,
                             symbol,
                             dimension,
                             is_upper,
@@ -85,7 +88,7 @@ fn section_bounds<'f>(nest: &ConstructNest<'f, '_>) -> Vec<SectionBound<'f>> {
 
 impl SectionBound<'_> {
     /// Returns the upper bound of `range` if this is an upper bound, and otherwise its lower bound.
-    fn side<'r>(&self, range: &'r SymbolicRange) -> Option<&'r Term> {
+    fn matching_bound<'r>(&self, range: &'r SymbolicRange) -> Option<&'r Term> {
         if self.is_upper { range.upper.as_ref() } else { range.lower.as_ref() }
     }
 
@@ -95,51 +98,58 @@ impl SectionBound<'_> {
     }
 
     fn finding(&self, nest: &ConstructNest<'_, '_>, message: String) -> Finding {
-        let location = nest.file.location(nest.constructs[self.construct].span);
+        let location = nest.file.location(nest.constructs[self.construct_index].span);
         let mut finding = Finding::new(&DATA_CLAUSE_TOO_SMALL, location, message);
-        finding.concerns(nest.file.tree.names.text(nest.file.resolved.symbol(self.symbol).name));
+        finding.add_subject(nest.file.tree.names.text(nest.file.resolved.symbol(self.symbol).name));
         finding
     }
 
-    fn outside_array(&self, nest: &ConstructNest<'_, '_>, unit: &UnitAccesses, value: &Term) -> Option<Finding> {
+    fn outside_array_finding(
+        &self,
+        nest: &ConstructNest<'_, '_>,
+        unit: &UnitAccesses,
+        value: &Term,
+    ) -> Option<Finding> {
         let declared = unit.bounds.get(&self.symbol)?.get(self.dimension)?;
-        self.side(declared).filter(|declared| self.is_beyond(value, declared))?;
-        let message = format!("The section '{}' exceeds the bounds of its array", nest.file.text(self.item));
+        self.matching_bound(declared).filter(|declared| self.is_beyond(value, declared))?;
+        let message = format!("The section '{}' exceeds the bounds of its array", nest.file.text(self.section_span));
         let mut finding = self.finding(nest, message);
         let label = format!("dimension {} is declared as {}", self.dimension + 1, unit.range_text(declared));
         finding.blame(nest.file.location(self.expression.span), label);
         Some(finding)
     }
 
-    fn too_small(&self, nest: &ConstructNest<'_, '_>, unit: &UnitAccesses, value: &Term) -> Option<Finding> {
-        let (file, construct) = (nest.file, &nest.constructs[self.construct]);
+    fn too_small_finding(&self, nest: &ConstructNest<'_, '_>, unit: &UnitAccesses, value: &Term) -> Option<Finding> {
+        let (file, construct) = (nest.file, &nest.constructs[self.construct_index]);
         if self.is_mapped_elsewhere(nest) {
             return None;
         }
-        let outer = unit.points(construct.statements.start).first()?.innermost;
+        let outer = unit.points(construct.statements.start).first()?.innermost_loop;
         let device: &[_] =
             if nest.api == Some(DirectiveApi::OpenAcc) { &[Parallel, Kernels, Serial] } else { &[Target] };
-        for access in unit.within(construct.statements.start..=construct.statements.end - 1) {
+        for access in unit.accesses_in(construct.statements.start..=construct.statements.end - 1) {
             let is_certain = matches!(access.kind, AccessKind::Read | AccessKind::Write) && !access.is_masked;
             if access.variable.symbol != self.symbol
                 || !is_certain
-                || nest.enclosing(nest.innermost(access.statement), device).is_none()
+                || nest.find_enclosing(nest.innermost_construct(access.statement), device).is_none()
             {
                 continue;
             }
             let hull = unit.hull(access.subscripts.get(self.dimension)?, outer);
-            let Some(extreme_index) = self.side(&hull).filter(|index| self.is_beyond(index, value)) else { continue };
-            if !self.is_reached(nest, unit, access, value) {
+            let Some(extreme_index) = self.matching_bound(&hull).filter(|index| self.is_beyond(index, value)) else {
+                continue;
+            };
+            if !self.may_exceed_bound(nest, unit, access, value) {
                 continue;
             }
-            let (section, clause) = (file.text(self.item), self.clause.name.to_uppercase());
+            let (section, clause) = (file.text(self.section_span), self.clause.name.to_uppercase());
             let message =
                 format!("The section '{section}' in the {clause} clause lacks elements that the device accesses");
             let mut finding = self.finding(nest, message);
-            finding.lower(ParallelReason::MayBePresent);
+            finding.lower_severity(ParallelReason::MayBePresent);
             finding.blame(file.location(self.expression.span), format!("dimension {} ends here", self.dimension + 1));
             finding.cite(file.location(access.span), format!("accesses index {}", unit.term_text(extreme_index)));
-            finding.help(format!("extend the section to '{}'", unit.term_text(extreme_index)));
+            finding.set_help(format!("extend the section to '{}'", unit.term_text(extreme_index)));
             return Some(finding);
         }
         None
@@ -148,12 +158,12 @@ impl SectionBound<'_> {
     /// Tests whether another clause of the unit names the array before the construct starts. The array may then be on
     /// the device already.
     fn is_mapped_elsewhere(&self, nest: &ConstructNest<'_, '_>) -> bool {
-        let (file, construct) = (nest.file, &nest.constructs[self.construct]);
+        let (file, construct) = (nest.file, &nest.constructs[self.construct_index]);
         let name = file.resolved.symbol(self.symbol).name;
         let enclosing_directives =
-            nest.chain(Some(self.construct)).filter_map(|index| nest.constructs[index].directive);
+            nest.ancestors(Some(self.construct_index)).filter_map(|index| nest.constructs[index].directive);
         let before = nest
-            .directives_in(&(file.tree.units[nest.id].first..construct.statements.start))
+            .directives_in(&(file.tree.units[nest.unit_id].first..construct.statements.start))
             .map(|(_, directive)| directive);
         let persistent_directives =
             before.filter(|directive| directive.name().ends_with("enter data") || directive.name() == "declare");
@@ -161,14 +171,20 @@ impl SectionBound<'_> {
             .chain(persistent_directives)
             .flat_map(|directive| &directive.clauses)
             .flat_map(Clause::references);
-        items.any(|item| item.parts[0].name.name == name && item.parts[0].name.span.start != self.item.start)
+        items.any(|item| item.parts[0].name.name == name && item.parts[0].name.span.start != self.section_span.start)
     }
 
     /// Tests whether the guards and the steps of the loops allow an access to go beyond the bound.
-    fn is_reached(&self, nest: &ConstructNest<'_, '_>, unit: &UnitAccesses, access: &DataAccess, bound: &Term) -> bool {
+    fn may_exceed_bound(
+        &self,
+        nest: &ConstructNest<'_, '_>,
+        unit: &UnitAccesses,
+        access: &DataAccess,
+        bound: &Term,
+    ) -> bool {
         let index = match &access.subscripts[self.dimension] {
             AccessSubscript::Index(index) => Some(index),
-            AccessSubscript::Range(range) => self.side(range),
+            AccessSubscript::Range(range) => self.matching_bound(range),
             AccessSubscript::Within(_) => None,
         };
         let out_of_bounds =
@@ -176,13 +192,14 @@ impl SectionBound<'_> {
                 |index| if self.is_upper { Condition::less(bound, index) } else { Condition::less(index, bound) },
             );
         let is_data =
-            |variable| unit.value(variable).origin != ValueOrigin::Counter && !unit.is_fixed_in(variable, None);
+            |variable| unit.value_info(variable).origin != ValueOrigin::Counter && !unit.is_fixed_in(variable, None);
         let has_unit_steps = unit
-            .chain(access.innermost)
+            .loop_and_ancestors(access.innermost_loop)
             .all(|id| unit.loops[id].counter.as_ref().is_none_or(|counter| matches!(counter.step, Some(1 | -1))));
         has_unit_steps
-            && !access.guard.any_place(&mut { is_data })
-            && out_of_bounds
-                .is_some_and(|out_of_bounds| nest.file.solver().is_possible(&[unit.domain(access), out_of_bounds]))
+            && !access.guard.any_variable(&mut { is_data })
+            && out_of_bounds.is_some_and(|out_of_bounds| {
+                nest.file.solver().is_possible(&[unit.execution_condition(access), out_of_bounds])
+            })
     }
 }

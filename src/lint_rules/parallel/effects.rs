@@ -28,7 +28,7 @@ pub(super) struct CertainAccess<'f> {
     /// The access. Its kind is `Read` or `Write`; pointer assignment and allocation count as writes.
     pub data: DataAccess,
     /// If the access is made by a callee in this file, the write inside that callee.
-    pub callee: Option<CalleeWrite<'f>>,
+    pub callee_write: Option<CalleeWrite<'f>>,
     /// Whether a callee accesses the variable without receiving it as an argument. The span of `data` is then the name
     /// of the procedure.
     pub is_hidden: bool,
@@ -49,19 +49,19 @@ pub(super) struct NestEffects<'n, 'f, 't> {
     /// The calls, in source order.
     calls: Vec<RegionCall<'t>>,
     /// The statements between the acquisition and the release of a lock.
-    locked: Vec<Range<StatementId>>,
+    locked_ranges: Vec<Range<StatementId>>,
 }
 
 impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
     /// Collects the effects of the statements in constructs. If the unit has a task, all its statements are included,
     /// because any of them may conflict with the task.
     pub(super) fn new(nest: &'n ConstructNest<'f, 't>) -> Self {
-        let mut effects = NestEffects { nest, accesses: Vec::new(), calls: Vec::new(), locked: Vec::new() };
-        let has_tasks = nest.constructs.iter().any(|construct| construct.has(&[Task]));
+        let mut effects = NestEffects { nest, accesses: Vec::new(), calls: Vec::new(), locked_ranges: Vec::new() };
+        let has_tasks = nest.constructs.iter().any(|construct| construct.has_any_leaf(&[Task]));
         let mut static_writes = FxHashMap::default();
         let mut locks = Vec::new();
-        for &statement in nest.file.accesses.procedures.statements(nest.id) {
-            if !has_tasks && nest.innermost(statement).is_none() {
+        for &statement in nest.file.accesses.procedures.statements(nest.unit_id) {
+            if !has_tasks && nest.innermost_construct(statement).is_none() {
                 continue;
             }
             let calls = callees::calls(nest.file, statement);
@@ -74,7 +74,9 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
         }
         // A lock that no call releases may be released implicitly, as by a final procedure.
         for start in locks {
-            effects.locked.extend(nest.innermost(start).map(|index| start..nest.constructs[index].statements.end));
+            effects
+                .locked_ranges
+                .extend(nest.innermost_construct(start).map(|index| start..nest.constructs[index].statements.end));
         }
         effects
     }
@@ -92,12 +94,12 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
             has_locks && call.unit.is_none() && !call.name.starts_with("omp_") && call.symbol.is_some_and(is_external)
         };
         let guess = if held_locks.is_empty() { LockEffect::Acquires } else { LockEffect::Releases };
-        match file.locks.of_call(caller, statement, call.reference).or_else(|| may_be_wrapper().then_some(guess)) {
+        match file.locks.call_effect(caller, statement, call.reference).or_else(|| may_be_wrapper().then_some(guess)) {
             Some(LockEffect::Acquires) => held_locks.push(statement),
             Some(LockEffect::Releases) => {
                 // A lock may be released on several paths.
-                let start = held_locks.pop().or(self.locked.last().map(|last| last.start));
-                self.locked.extend(start.map(|start| start..statement));
+                let start = held_locks.pop().or(self.locked_ranges.last().map(|last| last.start));
+                self.locked_ranges.extend(start.map(|start| start..statement));
             }
             None => {}
         }
@@ -117,7 +119,7 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
             }
         });
         // A defined assignment may protect its target, or write only a part of it.
-        if let StatementKind::Assignment { target, .. } = kind.executed()
+        if let StatementKind::Assignment { target, .. } = kind.executed_statement()
             && self
                 .nest
                 .file
@@ -129,22 +131,25 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
         {
             unclear.push(target.parts[0].name.span.start);
         }
-        for access in self.nest.unit.within(statement..=statement) {
+        for access in self.nest.unit.accesses_in(statement..=statement) {
             let variable = resolved.symbol(access.variable.symbol);
             let is_ordinary_variable = matches!(variable.kind, SymbolKind::Variable)
-                && !(variable.is_doubtful || variable.is_volatile || variable.equivalenced);
+                && !(variable.is_doubtful || variable.is_volatile || variable.is_equivalenced);
             if !is_ordinary_variable || unclear.contains(&access.span.start) {
                 continue;
             }
-            let certain_access =
-                if access.is_by_callee { self.by_callee(access, calls) } else { direct(access, kind.executed()) };
+            let certain_access = if access.is_by_callee {
+                self.callee_access(access, calls)
+            } else {
+                direct_access(access, kind.executed_statement())
+            };
             self.accesses.extend(certain_access);
         }
     }
 
     /// Returns the read or write that a call certainly performs on an actual argument, or `None` if the access is
     /// uncertain.
-    fn by_callee(&self, access: &DataAccess, calls: &[RegionCall<'t>]) -> Option<CertainAccess<'f>> {
+    fn callee_access(&self, access: &DataAccess, calls: &[RegionCall<'t>]) -> Option<CertainAccess<'f>> {
         let file = self.nest.file;
         let (call, position) = calls.iter().find_map(|call| {
             let mut values = call.reference.arguments().map(|argument| argument.expression());
@@ -155,14 +160,18 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
         }
         let mut data = access.clone();
         if !access.kind.may_write() {
-            return (access.kind == AccessKind::Read).then_some(CertainAccess { data, callee: None, is_hidden: false });
+            return (access.kind == AccessKind::Read).then_some(CertainAccess {
+                data,
+                callee_write: None,
+                is_hidden: false,
+            });
         }
         let callee = callees::dummy_write(file, call, position);
         if access.kind == AccessKind::MayWrite {
             let interface = call.symbol.and_then(|symbol| file.resolved.symbol(symbol).kind.interface());
             let argument = call.reference.arguments().nth(position)?;
             let dummy = interface.and_then(|interface| interface.dummy_for(argument, position, &file.tree.names));
-            let is_output = dummy.is_some_and(|dummy| dummy.properties.intent == Some(Intent::Out));
+            let is_output = dummy.is_some_and(|dummy| dummy.attributes.intent == Some(Intent::Out));
             let is_scalar = access.subscripts.iter().all(|subscript| matches!(subscript, AccessSubscript::Index(_)));
             if callee.is_none() && !is_output || !is_scalar && (!access.is_whole || self.may_select_elements(call)) {
                 return None;
@@ -172,22 +181,22 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
             }
         }
         data.kind = AccessKind::Write;
-        Some(CertainAccess { data, callee, is_hidden: false })
+        Some(CertainAccess { data, callee_write: callee, is_hidden: false })
     }
 
     /// Tests whether the arguments of a call may tell the callee which part of a whole array belongs to this thread.
     fn may_select_elements(&self, call: &RegionCall<'_>) -> bool {
         let nest = self.nest;
-        let Some(outermost) = nest.chain(nest.innermost(call.statement)).last() else { return true };
+        let Some(outermost) = nest.ancestors(nest.innermost_construct(call.statement)).last() else { return true };
         let region = nest.accesses_in(&nest.constructs[outermost].statements);
-        nest.unit.within(call.statement..=call.statement).iter().any(|argument| {
+        nest.unit.accesses_in(call.statement..=call.statement).iter().any(|argument| {
             let symbol = argument.variable.symbol;
             let is_changed = |access: &DataAccess| {
                 access.variable.symbol == symbol
                     && (access.kind == AccessKind::Write
                         || access.kind.may_write() && !nest.is_shared(symbol, access.statement, outermost))
             };
-            !nest.file.resolved.symbol(symbol).type_.is_some_and(|type_| type_.base.is_data())
+            !nest.file.resolved.symbol(symbol).type_.is_some_and(|type_| type_.base.is_character_or_floating())
                 && region.iter().any(is_changed)
         })
     }
@@ -199,17 +208,17 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
                 statement: call.statement,
                 span: call.reference.parts.last().map_or(Span::default(), |last| last.name.span),
                 subscripts: vec![AccessSubscript::Range(SymbolicRange::default()); write.access.subscripts.len()],
-                innermost: point.innermost,
+                innermost_loop: point.innermost_loop,
                 guard: point.guard.clone(),
                 is_by_callee: true,
                 ..write.access.clone()
             };
-            self.accesses.push(CertainAccess { data, callee: Some(write), is_hidden: true });
+            self.accesses.push(CertainAccess { data, callee_write: Some(write), is_hidden: true });
         }
     }
 
     /// Returns the accesses of the given statements.
-    pub(super) fn within(&self, statements: &Range<StatementId>) -> &[CertainAccess<'f>] {
+    pub(super) fn accesses_in(&self, statements: &Range<StatementId>) -> &[CertainAccess<'f>] {
         let before = |end: StatementId| self.accesses.partition_point(|access| access.data.statement < end);
         &self.accesses[before(statements.start)..before(statements.end.max(statements.start))]
     }
@@ -229,7 +238,7 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
     ) -> Vec<Vec<&CertainAccess<'f>>> {
         let mut indices: FxHashMap<&ArrayKey, usize> = FxHashMap::default();
         let mut groups: Vec<Vec<&CertainAccess<'f>>> = Vec::new();
-        for access in self.within(statements) {
+        for access in self.accesses_in(statements) {
             let index = *indices.entry(&access.data.variable).or_insert(groups.len());
             groups.resize_with(groups.len().max(index + 1), Vec::new);
             groups[index].push(access);
@@ -250,18 +259,18 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
     /// different teams, only ATOMIC gives protection.
     pub(super) fn is_protected(&self, statement: StatementId, outer: usize, is_across_teams: bool) -> bool {
         let leaves: &[_] = if is_across_teams { &[Atomic] } else { &[Atomic, Critical, Ordered] };
-        self.nest.inside(statement, outer).any(|index| self.nest.constructs[index].has(leaves))
-            || !is_across_teams && self.locked.iter().any(|locked| locked.contains(&statement))
+        self.nest.nested_constructs(statement, outer).any(|index| self.nest.constructs[index].has_any_leaf(leaves))
+            || !is_across_teams && self.locked_ranges.iter().any(|locked| locked.contains(&statement))
     }
 }
 
 /// Returns the read or write that a statement itself certainly performs for `access`, or `None` if the access is
 /// uncertain.
-fn direct<'f>(access: &DataAccess, statement: &StatementKind) -> Option<CertainAccess<'f>> {
+fn direct_access<'f>(access: &DataAccess, statement: &StatementKind) -> Option<CertainAccess<'f>> {
     let mut data = access.clone();
     let is_io = matches!(statement, StatementKind::InputOutput(_));
     let is_write = match access.kind {
-        AccessKind::Read => return Some(CertainAccess { data, callee: None, is_hidden: false }),
+        AccessKind::Read => return Some(CertainAccess { data, callee_write: None, is_hidden: false }),
         AccessKind::MayRead | AccessKind::Inquire => false,
         // The variable of an implied DO is private, and cannot be distinguished from a scalar input item here.
         AccessKind::Write => !(is_io && access.subscripts.is_empty()),
@@ -278,5 +287,5 @@ fn direct<'f>(access: &DataAccess, statement: &StatementKind) -> Option<CertainA
         }
     };
     data.kind = AccessKind::Write;
-    is_write.then_some(CertainAccess { data, callee: None, is_hidden: false })
+    is_write.then_some(CertainAccess { data, callee_write: None, is_hidden: false })
 }

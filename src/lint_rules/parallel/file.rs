@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use camfort_diagnostics::{Finding, Location, Rule};
 use camfort_project::workspace::FileView;
-use camfort_semantics::flow::canonical;
+use camfort_semantics::flow::canonical_symbol;
 use camfort_semantics::names::{Resolved, SymbolId};
 use camfort_semantics::values::ArrayKey;
 use camfort_semantics::values::accesses::{DataAccess, FileAccesses};
@@ -28,7 +28,7 @@ pub(super) struct ParallelFile<'t> {
     pub accesses: &'t FileAccesses<'t>,
     pub threadprivate: Threadprivate<'t>,
     pub locks: LockEffects,
-    answers: Arc<SharedAnswers>,
+    solver_answers: Arc<SharedAnswers>,
 }
 
 impl<'t> ParallelFile<'t> {
@@ -42,17 +42,26 @@ impl<'t> ParallelFile<'t> {
         }
         let (view, resolved, accesses) = (file.view, file.names(), file.accesses());
         let (threadprivate, locks) = (Threadprivate::new(view, &directives), LockEffects::default());
-        Some(ParallelFile { view, tree, resolved, directives, accesses, threadprivate, locks, answers: Arc::default() })
+        Some(ParallelFile {
+            view,
+            tree,
+            resolved,
+            directives,
+            accesses,
+            threadprivate,
+            locks,
+            solver_answers: Arc::default(),
+        })
     }
 
     /// Returns a solver with its own work limit.
     pub(super) fn solver(&self) -> ConditionSolver {
-        ConditionSolver::new(DecisionProcedure::default(), Arc::clone(&self.answers))
+        ConditionSolver::new(DecisionProcedure::default(), Arc::clone(&self.solver_answers))
     }
 
     /// Returns the variable that a name denotes in a statement.
     pub(super) fn symbol(&self, statement: StatementId, name: Identifier) -> Option<SymbolId> {
-        self.resolved.symbol_at(statement, name.name).map(|symbol| canonical(self.resolved, symbol))
+        self.resolved.symbol_at(statement, name.name).map(|symbol| canonical_symbol(self.resolved, symbol))
     }
 
     /// Tests whether a variable has one instance in the program, rather than one for each call.
@@ -67,30 +76,33 @@ impl<'t> ParallelFile<'t> {
     }
 
     /// Tests whether an internal procedure of a unit accesses a variable.
-    pub(super) fn is_used_inside(&self, unit: UnitId, symbol: SymbolId) -> bool {
+    pub(super) fn is_used_by_internal(&self, unit: UnitId, symbol: SymbolId) -> bool {
         self.accesses.contained(unit).iter().map(|&inner| self.accesses.unit(inner)).any(|inner| {
             inner.escaped.contains(&symbol) || inner.accesses.iter().any(|access| access.variable.symbol == symbol)
         })
     }
 
     /// Returns the value of a clause that has one constant integer argument.
-    pub(super) fn constant(&self, statement: StatementId, clause: &Clause) -> Option<i64> {
-        self.resolved.constant_with_names(&self.directives.names, statement, clause.items.first()?)
+    pub(super) fn clause_constant(&self, statement: StatementId, clause: &Clause) -> Option<i64> {
+        self.resolved.integer_constant_with_names(&self.directives.names, statement, clause.items.first()?)
     }
 
     /// Tests whether a preprocessor branch that may be inactive mentions a word within a span. In fypp input, whose
     /// branches are all read, this applies to all text.
     pub(super) fn is_in_inactive_text(&self, word: &str, search_span: Span) -> bool {
         let source = &self.tree.source;
-        let branches =
-            source.inactive.iter().copied().filter(|span| (search_span.start..search_span.end).contains(&span.start));
+        let branches = source
+            .inactive_spans
+            .iter()
+            .copied()
+            .filter(|span| (search_span.start..search_span.end).contains(&span.start));
         let texts = branches.chain(source.is_fypp.then_some(search_span)).map(|span| source.texts.bytes(span));
         let mut words = texts.flat_map(camfort_source::words);
         words.any(|candidate| candidate.eq_ignore_ascii_case(word.as_bytes()))
     }
 
     /// Returns the name of a variable with its components, in the letter case of the source where that is possible.
-    pub(super) fn name(&self, access: &DataAccess) -> String {
+    pub(super) fn variable_name(&self, access: &DataAccess) -> String {
         let ArrayKey { symbol, components } = &access.variable;
         let parts = [self.resolved.symbol(*symbol).name].into_iter().chain(components.iter().copied());
         let name = parts.map(|part| self.tree.names.text(part)).collect::<Vec<_>>().join("%");
@@ -117,9 +129,9 @@ impl<'t> ParallelFile<'t> {
         message: String,
     ) -> Finding {
         let mut finding = Finding::new(rule, self.location(self.tree.statements[statement].span), message);
-        finding.concerns(name);
+        finding.add_subject(name);
         if let Some(reason) = reason {
-            finding.lower(reason);
+            finding.lower_severity(reason);
         }
         finding
     }

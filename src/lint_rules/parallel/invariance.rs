@@ -5,7 +5,7 @@
 
 use std::cell::RefCell;
 
-use camfort_math::symbolic::{Condition, SymbolicVariable, place_term};
+use camfort_math::symbolic::{Condition, SymbolicVariable, variable_term};
 use camfort_semantics::names::{SymbolId, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 use camfort_semantics::values::accesses::{ValueInfo, ValueOrigin};
@@ -22,9 +22,9 @@ pub(super) struct Invariance<'n, 'f, 't> {
     pub nest: &'n ConstructNest<'f, 't>,
     construct: &'n ParallelConstruct<'f>,
     /// The condition under which the construct itself is reached.
-    entry: Condition,
+    entry_condition: Condition,
     /// For each variable that changes in the construct, the components that change.
-    changed: FxHashMap<SymbolId, Vec<Vec<Name>>>,
+    changed_components: FxHashMap<SymbolId, Vec<Vec<Name>>>,
     /// The first symbolic variable that was seen for each invariant expression.
     representatives: RefCell<FxHashMap<(&'f str, &'f [ArrayKey]), SymbolicVariable>>,
 }
@@ -33,12 +33,12 @@ impl<'n, 'f, 't> Invariance<'n, 'f, 't> {
     /// Finds the variables that change in a construct.
     pub(super) fn new(effects: &NestEffects<'n, 'f, 't>, index: usize) -> Self {
         let (nest, construct) = (effects.nest, &effects.nest.constructs[index]);
-        let has_explicit_sharing = nest.api == Some(DirectiveApi::OpenMp) && construct.has(&[Parallel, Teams]);
+        let has_explicit_sharing = nest.api == Some(DirectiveApi::OpenMp) && construct.has_any_leaf(&[Parallel, Teams]);
         let possible = nest.accesses_in(&construct.statements).iter().filter(|access| {
             let is_shared = || has_explicit_sharing && nest.is_shared(access.variable.symbol, access.statement, index);
             access.kind.may_change() && !(access.is_by_callee && is_shared())
         });
-        let certain_writes = effects.within(&construct.statements).iter().filter(|access| access.is_write());
+        let certain_writes = effects.accesses_in(&construct.statements).iter().filter(|access| access.is_write());
         let mut changed: FxHashMap<SymbolId, Vec<Vec<Name>>> = FxHashMap::default();
         for ArrayKey { symbol, components } in
             possible.chain(certain_writes.map(|write| &write.data)).map(|access| &access.variable)
@@ -50,7 +50,13 @@ impl<'n, 'f, 't> Invariance<'n, 'f, 't> {
         }
         let entry = nest.unit.points(construct.statements.start).first();
         let entry = entry.map_or(Condition::True, |point| point.guard.clone());
-        Invariance { nest, construct, entry, changed, representatives: RefCell::default() }
+        Invariance {
+            nest,
+            construct,
+            entry_condition: entry,
+            changed_components: changed,
+            representatives: RefCell::default(),
+        }
     }
 
     /// Tests whether a variable may have different values for different threads or iterations.
@@ -60,8 +66,8 @@ impl<'n, 'f, 't> Invariance<'n, 'f, 't> {
         match self.nest.file.resolved.symbol(variable.symbol).kind {
             SymbolKind::Parameter(_) => false,
             SymbolKind::Variable => {
-                self.changed.get(&variable.symbol).is_some_and(|changed| changed.iter().any(overlaps))
-                    || self.nest.file.threadprivate.may_apply(variable.symbol)
+                self.changed_components.get(&variable.symbol).is_some_and(|changed| changed.iter().any(overlaps))
+                    || self.nest.file.threadprivate.may_be_threadprivate(variable.symbol)
             }
             _ => true,
         }
@@ -70,13 +76,14 @@ impl<'n, 'f, 't> Invariance<'n, 'f, 't> {
     /// Returns the canonical symbolic variable for an invariant value, so that equal invariants compare equal. Returns
     /// `None` if the value varies. A loop counter counts as invariant.
     pub(super) fn representative(&self, variable: SymbolicVariable) -> Option<SymbolicVariable> {
-        let ValueInfo { origin, scope, text, operands, .. } = self.nest.unit.value(variable);
+        let ValueInfo { origin, scope, text, operands, .. } = self.nest.unit.value_info(variable);
         let is_in_loop = scope.is_some_and(|id| self.construct.statements.contains(&self.nest.unit.loops[id].header));
         if *origin == ValueOrigin::Counter {
             return Some(variable);
         }
         if !is_in_loop && (!self.construct.loops.is_empty() || matches!(origin, ValueOrigin::Entry(_))) {
-            let is_threadprivate = |operand: &ArrayKey| self.nest.file.threadprivate.may_apply(operand.symbol);
+            let is_threadprivate =
+                |operand: &ArrayKey| self.nest.file.threadprivate.may_be_threadprivate(operand.symbol);
             return (!operands.iter().any(is_threadprivate)).then_some(variable);
         }
         if operands.is_empty() || operands.iter().any(|operand| self.is_changed(operand)) {
@@ -91,20 +98,23 @@ impl<'n, 'f, 't> Invariance<'n, 'f, 't> {
 
     /// Returns the conjuncts of an access's guard that come from tests inside the construct.
     pub(super) fn inner_tests<'c>(&'c self, guard: &'c Condition) -> impl Iterator<Item = &'c Condition> {
-        guard.conjuncts().iter().filter(|test| **test != Condition::True && !self.entry.conjuncts().contains(test))
+        guard
+            .conjuncts()
+            .iter()
+            .filter(|test| **test != Condition::True && !self.entry_condition.conjuncts().contains(test))
     }
 
     /// Returns the conjuncts of a guard that are the same for all iterations. Each variable is replaced by its
     /// canonical variable from `representative`.
     pub(super) fn invariant_part(&self, guard: &Condition) -> Condition {
         let is_invariant = |variable: SymbolicVariable| {
-            let value = self.nest.unit.value(variable);
+            let value = self.nest.unit.value_info(variable);
             let is_own_counter = value.origin == ValueOrigin::Counter
                 && value.scope.is_some_and(|id| self.construct.statements.contains(&self.nest.unit.loops[id].header));
             !is_own_counter && self.representative(variable).is_some()
         };
-        let tests = guard.conjuncts().iter().filter(|test| !test.any_place(&mut |variable| !is_invariant(variable)));
-        let replace = |variable| self.representative(variable).map(place_term);
+        let tests = guard.conjuncts().iter().filter(|test| !test.any_variable(&mut |variable| !is_invariant(variable)));
+        let replace = |variable| self.representative(variable).map(variable_term);
         Condition::all(tests.filter_map(|test| test.substitute(&replace)).collect::<Vec<_>>())
     }
 }

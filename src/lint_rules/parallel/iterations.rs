@@ -21,7 +21,7 @@ use super::shared_write::SharedWrite;
 use super::team::has_several_teams;
 
 /// If more than this many device loops in a file share a scalar temporary, the sharing counts as a convention.
-const MAX_FORGETFUL_LOOPS: usize = 5;
+const MAX_LOOPS_SHARING_TEMPORARY: usize = 5;
 
 /// The findings on scalar temporaries that are shared in TARGET regions, for each loop of a file.
 ///
@@ -33,10 +33,10 @@ pub(super) struct DeviceTemporaries(Vec<Vec<Finding>>);
 impl DeviceTemporaries {
     /// Returns the findings. They become notes if there are so many that the sharing counts as a convention.
     pub(super) fn into_findings(self) -> Vec<Finding> {
-        let is_convention = self.0.len() > MAX_FORGETFUL_LOOPS;
+        let is_convention = self.0.len() > MAX_LOOPS_SHARING_TEMPORARY;
         let mut findings: Vec<Finding> = self.0.into_iter().flatten().collect();
         for finding in findings.iter_mut().filter(|_| is_convention) {
-            finding.lower(ParallelReason::DeviceConvention);
+            finding.lower_severity(ParallelReason::DeviceConvention);
         }
         findings
     }
@@ -48,25 +48,25 @@ pub(super) fn findings(effects: &NestEffects<'_, '_, '_>, temporaries: &mut Devi
     let nest = effects.nest;
     let mut findings = Vec::new();
     let mut reported = FxHashSet::default();
-    for (index, construct) in nest.understood().filter(|(_, construct)| !construct.loops.is_empty()) {
-        let Some(kind) = LoopKind::new(nest, index) else { continue };
+    for (index, construct) in nest.analysable_constructs().filter(|(_, construct)| !construct.loops.is_empty()) {
+        let Some(kind) = LoopParallelism::new(nest, index) else { continue };
         let is_shared = |access: &DataAccess| {
             let symbol = access.variable.symbol;
             let may_be_shared = nest.file.is_static(symbol)
                 || nest.file.resolved.symbol(symbol).is_dummy && !access.subscripts.is_empty();
-            nest.unit.is_inside(access.innermost, construct.loops.last().copied())
-                && nest.is_shared(symbol, access.statement, kind.binding)
+            nest.unit.is_inside(access.innermost_loop, construct.loops.last().copied())
+                && nest.is_shared(symbol, access.statement, kind.binding_construct)
                 && (kind.sharing != ImplicitSharing::Unknown || may_be_shared)
         };
-        let finder = ConflictFinder::new(Invariance::new(effects, kind.binding));
-        let mut parallel = ParallelLoop { effects, index, construct, kind, finder };
-        let is_on_device = nest.enclosing(Some(index), &[Target]).is_some();
+        let finder = ConflictFinder::new(Invariance::new(effects, kind.binding_construct));
+        let mut parallel = ParallelLoop { effects, construct_index: index, construct, kind, finder };
+        let is_on_device = nest.find_enclosing(Some(index), &[Target]).is_some();
         let mut on_temporaries = Vec::new();
         for accesses in effects.written_variables(&construct.statements, &is_shared) {
             let variable = &accesses[0].data.variable;
-            if !nest.chain(Some(index)).any(|outer| reported.contains(&(outer, variable)))
+            if !nest.ancestors(Some(index)).any(|outer| reported.contains(&(outer, variable)))
                 && let Some(finding) = parallel.worst_conflict(&accesses)
-                && !nest.file.threadprivate.may_apply(variable.symbol)
+                && !nest.file.threadprivate.may_be_threadprivate(variable.symbol)
             {
                 reported.insert((index, variable));
                 let is_temporary = accesses[0].is_write() && accesses[0].data.subscripts.is_empty();
@@ -93,22 +93,22 @@ enum ImplicitSharing {
 
 /// The way in which a loop runs in parallel.
 #[derive(Clone, Copy)]
-struct LoopKind {
+struct LoopParallelism {
     /// The index of the outermost construct that gives each iteration its own copy of the construct's private
     /// variables.
-    binding: usize,
+    binding_construct: usize,
     sharing: ImplicitSharing,
     concurrency: Concurrency,
     is_across_teams: bool,
 }
 
-impl LoopKind {
+impl LoopParallelism {
     /// Describes how the iterations of a loop construct run in parallel. Returns `None` if they run in order, or if the
     /// compiler decides.
-    fn new(nest: &ConstructNest<'_, '_>, index: usize) -> Option<LoopKind> {
+    fn new(nest: &ConstructNest<'_, '_>, index: usize) -> Option<LoopParallelism> {
         let construct = &nest.constructs[index];
-        let default_kind = LoopKind {
-            binding: index,
+        let default_kind = LoopParallelism {
+            binding_construct: index,
             sharing: ImplicitSharing::Private,
             concurrency: Concurrency::Different,
             is_across_teams: false,
@@ -117,26 +117,33 @@ impl LoopKind {
         match nest.api {
             None => Some(default_kind),
             Some(DirectiveApi::OpenAcc) => {
-                let compute = nest.enclosing(Some(index), &[Parallel, Kernels, Serial]);
+                let compute = nest.find_enclosing(Some(index), &[Parallel, Kernels, Serial]);
                 let is_asserted = match compute.map(|compute| &nest.constructs[compute]) {
-                    Some(compute) => compute.has(&[Parallel]) || compute.has(&[Kernels]) && has_any(&["independent"]),
+                    Some(compute) => {
+                        compute.has_any_leaf(&[Parallel])
+                            || compute.has_any_leaf(&[Kernels]) && has_any(&["independent"])
+                    }
                     None => has_any(&["gang", "worker", "vector"]),
                 };
-                let is_outermost = nest.enclosing(construct.parent, &[Loop]).is_none() || has_any(&["gang"]);
+                let is_outermost = nest.find_enclosing(construct.parent, &[Loop]).is_none() || has_any(&["gang"]);
                 let binding = compute.filter(|_| is_outermost).unwrap_or(index);
                 let sharing =
                     if compute.is_some() { ImplicitSharing::PrivateScalars } else { ImplicitSharing::Unknown };
                 let is_serial = has_any(&["seq", "auto"])
                     || compute.is_some_and(|compute| is_serial_on_device(nest, compute, index));
-                (is_asserted && !is_serial).then_some(LoopKind { binding, sharing, ..default_kind })
+                (is_asserted && !is_serial).then_some(LoopParallelism {
+                    binding_construct: binding,
+                    sharing,
+                    ..default_kind
+                })
             }
-            Some(DirectiveApi::OpenMp) if construct.has(&[Do, Loop, Distribute, Taskloop]) => {
-                let leaves: &[_] = if construct.has(&[Distribute]) { &[Teams] } else { &[Parallel, Teams] };
-                let team = nest.enclosing(Some(index), leaves);
+            Some(DirectiveApi::OpenMp) if construct.has_any_leaf(&[Do, Loop, Distribute, Taskloop]) => {
+                let leaves: &[_] = if construct.has_any_leaf(&[Distribute]) { &[Teams] } else { &[Parallel, Teams] };
+                let team = nest.find_enclosing(Some(index), leaves);
                 let is_across_teams = team.is_some_and(|team| has_several_teams(nest, team));
                 // The threads of a single team still divide the loop of DISTRIBUTE PARALLEL DO.
-                let team = if construct.has(&[Parallel]) && !is_across_teams { Some(index) } else { team };
-                let is_task = construct.has(&[Taskloop]);
+                let team = if construct.has_any_leaf(&[Parallel]) && !is_across_teams { Some(index) } else { team };
+                let is_task = construct.has_any_leaf(&[Taskloop]);
                 let binding = team.filter(|_| !is_task).unwrap_or(index);
                 let sharing =
                     if team.is_some() || is_task { ImplicitSharing::Shared } else { ImplicitSharing::Unknown };
@@ -145,16 +152,21 @@ impl LoopKind {
                     || has_any(&["bind"])
                     || is_task && is_switched_off(nest, index, Taskloop)
                     || team.is_some_and(|team| has_one_thread(nest, team));
-                (!is_sequential).then_some(LoopKind { binding, sharing, is_across_teams, ..default_kind })
+                (!is_sequential).then_some(LoopParallelism {
+                    binding_construct: binding,
+                    sharing,
+                    is_across_teams,
+                    ..default_kind
+                })
             }
             Some(DirectiveApi::OpenMp) => {
                 let safe_length = match construct.clause("safelen") {
-                    Some(clause) => Some(nest.file.constant(construct.statements.start, clause)?),
+                    Some(clause) => Some(nest.file.clause_constant(construct.statements.start, clause)?),
                     None => None,
                 };
                 let (sharing, concurrency) = (ImplicitSharing::PrivateScalars, Concurrency::Later(safe_length));
-                (construct.has(&[Simd]) && construct.loops.len() == 1 && !is_switched_off(nest, index, Simd))
-                    .then_some(LoopKind { sharing, concurrency, ..default_kind })
+                (construct.has_any_leaf(&[Simd]) && construct.loops.len() == 1 && !is_switched_off(nest, index, Simd))
+                    .then_some(LoopParallelism { sharing, concurrency, ..default_kind })
             }
         }
     }
@@ -162,9 +174,9 @@ impl LoopKind {
 
 struct ParallelLoop<'a, 'n, 'f, 't> {
     effects: &'a NestEffects<'n, 'f, 't>,
-    index: usize,
+    construct_index: usize,
     construct: &'n ParallelConstruct<'f>,
-    kind: LoopKind,
+    kind: LoopParallelism,
     finder: ConflictFinder<'n, 'f, 't>,
 }
 
@@ -174,7 +186,7 @@ impl<'f> ParallelLoop<'_, '_, 'f, '_> {
         let is_implicitly_private = self.is_implicitly_private(&accesses[0].data);
         let mut worst: Option<AdvisedFinding> = None;
         for (position, &write) in accesses.iter().enumerate().filter(|(_, access)| access.is_write()) {
-            let finding = match self.find(&write.data, &write.data, Concurrency::Different) {
+            let finding = match self.find_conflict(&write.data, &write.data, Concurrency::Different) {
                 Some(_) if is_implicitly_private && self.is_set_first(write.data.variable.symbol) => return None,
                 Some(conflict) => self.shared_write(accesses, write, &conflict, is_implicitly_private),
                 None => self.dependence(accesses, position, is_implicitly_private).map(AdvisedFinding::from),
@@ -194,8 +206,9 @@ impl<'f> ParallelLoop<'_, '_, 'f, '_> {
     fn is_implicitly_private(&self, access: &DataAccess) -> bool {
         let (nest, symbol) = (self.effects.nest, access.variable.symbol);
         let is_listed = || {
-            nest.chain(Some(self.index))
-                .any(|outer| outer >= self.kind.binding && nest.constructs[outer].listed(symbol).is_some())
+            nest.ancestors(Some(self.construct_index)).any(|outer| {
+                outer >= self.kind.binding_construct && nest.constructs[outer].listed_sharing(symbol).is_some()
+            })
         };
         match self.kind.sharing {
             ImplicitSharing::Shared => false,
@@ -213,13 +226,18 @@ impl<'f> ParallelLoop<'_, '_, 'f, '_> {
             || first.is_none_or(|first| first.is_by_callee || !first.kind.may_read())
     }
 
-    fn find(&mut self, first: &DataAccess, second: &DataAccess, concurrency: Concurrency) -> Option<ElementConflict> {
+    fn find_conflict(
+        &mut self,
+        first: &DataAccess,
+        second: &DataAccess,
+        concurrency: Concurrency,
+    ) -> Option<ElementConflict> {
         let pair = [first, second].map(|access| ParallelAccess { access, loops: &self.construct.loops });
         self.finder.find(pair, self.construct.statements.start, concurrency)
     }
 
     fn is_protected(&self, access: &CertainAccess<'_>) -> bool {
-        self.effects.is_protected(access.data.statement, self.index, self.kind.is_across_teams)
+        self.effects.is_protected(access.data.statement, self.construct_index, self.kind.is_across_teams)
     }
 
     fn shared_write(
@@ -233,7 +251,8 @@ impl<'f> ParallelLoop<'_, '_, 'f, '_> {
             return None;
         }
         let (effects, invariance) = (self.effects, &self.finder.invariance);
-        let shared = SharedWrite { effects, invariance, construct: self.index, accesses, write, conflict };
+        let shared =
+            SharedWrite { effects, invariance, construct_index: self.construct_index, accesses, write, conflict };
         let is_tolerated = is_implicitly_private || self.kind.sharing == ImplicitSharing::PrivateScalars;
         Some(shared.finding(shared.reason().or(is_tolerated.then_some(ParallelReason::CompilerMayPrivatise))))
     }
@@ -260,7 +279,9 @@ impl<'f> ParallelLoop<'_, '_, 'f, '_> {
             // SIMD keeps the order of statements, so only a dependence from a later to an earlier access is broken.
             let is_swapped = self.kind.concurrency != Concurrency::Different && position < other_position;
             let (first, second) = if is_swapped { (other_access, write) } else { (write, other_access) };
-            let Some(mut conflict) = self.find(&first.data, &second.data, self.kind.concurrency) else { continue };
+            let Some(mut conflict) = self.find_conflict(&first.data, &second.data, self.kind.concurrency) else {
+                continue;
+            };
             if is_swapped {
                 conflict.iterations.reverse();
             }
@@ -290,7 +311,7 @@ impl<'f> ParallelLoop<'_, '_, 'f, '_> {
         conflict: &ElementConflict,
     ) -> Finding {
         let file = self.effects.nest.file;
-        let (name, verb) = (file.name(&write.data), if other_access.is_write() { "writes" } else { "reads" });
+        let (name, verb) = (file.variable_name(&write.data), if other_access.is_write() { "writes" } else { "reads" });
         let part = if write.data.subscripts.is_empty() { "" } else { "an element of " };
         let message = format!("One parallel iteration writes {part}'{name}' that another iteration {verb}");
         let mut finding = file.finding(&LOOP_CARRIED_DEPENDENCE, reason, (write.data.statement, &name), message);
@@ -308,12 +329,12 @@ impl<'f> ParallelLoop<'_, '_, 'f, '_> {
         let offsets: Option<Vec<String>> =
             write.data.subscripts.iter().zip(&other_access.data.subscripts).map(offset).collect();
         if let Some(offsets) = offsets.filter(|offsets| offsets.iter().any(|offset| offset != "0")) {
-            finding.remark(format!(
+            finding.add_remark(format!(
                 "The loop {verb} '{name}' at offset ({}) from the element that it writes",
                 offsets.join(", ")
             ));
         }
-        finding.help("write the new values to another array, or run this loop in order");
+        finding.set_help("write the new values to another array, or run this loop in order");
         finding
     }
 }

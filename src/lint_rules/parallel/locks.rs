@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::path::PathBuf;
 
 use camfort_project::workspace::FileView;
-use camfort_semantics::names::{Specific, SymbolKind};
+use camfort_semantics::names::{SpecificName, SymbolKind};
 use camfort_semantics::procedures::{FileProcedures, ProcedureLocation};
 use camfort_source::limits;
 use camfort_syntax::visit::{Access, walk_references};
@@ -34,22 +34,35 @@ pub(super) struct CallingFile<'a> {
 
 impl LockEffects {
     /// Returns the effect of a call, or `None` if the call is not known to leave a lock set or unset.
-    pub(super) fn of_call(&self, file: CallingFile<'_>, id: StatementId, call: &Reference) -> Option<LockEffect> {
-        self.call(file, id, call, 0)
+    pub(super) fn call_effect(&self, file: CallingFile<'_>, id: StatementId, call: &Reference) -> Option<LockEffect> {
+        self.nested_call_effect(file, id, call, 0)
     }
 
-    fn call(&self, file: CallingFile<'_>, id: StatementId, call: &Reference, depth: usize) -> Option<LockEffect> {
+    fn nested_call_effect(
+        &self,
+        file: CallingFile<'_>,
+        id: StatementId,
+        call: &Reference,
+        depth: usize,
+    ) -> Option<LockEffect> {
         match file.procedures.tree.names.text(call.parts.last()?.name.name) {
             "omp_set_lock" | "omp_set_nest_lock" | "omp_test_lock" | "omp_test_nest_lock" => Some(LockEffect::Acquires),
             "omp_unset_lock" | "omp_unset_nest_lock" => Some(LockEffect::Releases),
             _ if limits::reached!(MAX_DEPTH, depth >= MAX_DEPTH) => None,
-            _ => callees(file.procedures, id, call).into_iter().find_map(|callee| self.procedure(file, callee, depth)),
+            _ => callees(file.procedures, id, call)
+                .into_iter()
+                .find_map(|callee| self.procedure_effect(file, callee, depth)),
         }
     }
 
-    fn procedure(&self, file: CallingFile<'_>, callee: ProcedureLocation<'_>, depth: usize) -> Option<LockEffect> {
+    fn procedure_effect(
+        &self,
+        file: CallingFile<'_>,
+        callee: ProcedureLocation<'_>,
+        depth: usize,
+    ) -> Option<LockEffect> {
         let key = match callee {
-            ProcedureLocation::Here(unit) => (file.view.path().to_path_buf(), file.procedures.tree.unit_path(unit)),
+            ProcedureLocation::ThisFile(unit) => (file.view.path().to_path_buf(), file.procedures.tree.unit_path(unit)),
             ProcedureLocation::OtherFile { file, module, name } => (file.to_path_buf(), format!("{}::{name}", module?)),
         };
         if let Some(&cached_effect) = self.0.borrow().get(&key) {
@@ -58,12 +71,12 @@ impl LockEffects {
         // A recursive call has no effect.
         self.0.borrow_mut().insert(key.clone(), None);
         let effect = match callee {
-            ProcedureLocation::Here(unit) => self.body(file, unit, depth + 1),
+            ProcedureLocation::ThisFile(unit) => self.body_effect(file, unit, depth + 1),
             ProcedureLocation::OtherFile { file: path, module, name } => {
                 let view = &file.view.project().read(path).ok().filter(mentions_lock)?.in_openmp_build();
                 let procedures = &FileProcedures::new(view.tree(), view.names());
-                let unit = procedures.location_in(module?, None, name)?.own_unit()?;
-                self.body(CallingFile { view, procedures }, unit, depth + 1)
+                let unit = procedures.module_procedure_location(module?, None, name)?.unit_in_this_file()?;
+                self.body_effect(CallingFile { view, procedures }, unit, depth + 1)
             }
         };
         self.0.borrow_mut().insert(key, effect);
@@ -71,12 +84,12 @@ impl LockEffects {
     }
 
     /// Returns the effect of a procedure that only acquires locks, or only releases them.
-    fn body(&self, file: CallingFile<'_>, unit: UnitId, depth: usize) -> Option<LockEffect> {
+    fn body_effect(&self, file: CallingFile<'_>, unit: UnitId, depth: usize) -> Option<LockEffect> {
         let (tree, mut effects) = (file.procedures.tree, Vec::new());
         for &id in file.procedures.statements(unit) {
             walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
                 if access == Access::Called || reference.parts.last().is_some_and(|last| !last.lists.is_empty()) {
-                    effects.extend(self.call(file, id, reference, depth));
+                    effects.extend(self.nested_call_effect(file, id, reference, depth));
                 }
             });
         }
@@ -108,9 +121,11 @@ fn callees<'a>(procedures: &'a FileProcedures<'a>, id: StatementId, call: &Refer
         bindings.flat_map(|binding| binding.procedures).flatten().collect()
     };
     let locations = specifics.into_iter().filter_map(|specific| match specific.name {
-        Specific::Symbol(symbol) => procedures.location(symbol),
-        Specific::OfModule(origin) => procedures.location_in(origin.module, Some(origin.file), origin.name),
-        Specific::External(name) => procedures.own_external(name)?.map(ProcedureLocation::Here),
+        SpecificName::Symbol(symbol) => procedures.location(symbol),
+        SpecificName::InModule(origin) => {
+            procedures.module_procedure_location(origin.module, Some(origin.file), origin.name)
+        }
+        SpecificName::External(name) => procedures.external_in_this_file(name)?.map(ProcedureLocation::ThisFile),
     });
     locations.collect()
 }

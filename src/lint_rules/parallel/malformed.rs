@@ -18,7 +18,9 @@ pub(super) fn findings(file: &ParallelFile<'_>) -> Vec<Finding> {
     for directive in &file.directives.all {
         match &directive.fault {
             Some(fault) => findings.push(fault_finding(file, directive, fault)),
-            None if file.tree.source.missing_includes.is_empty() => findings.extend(undeclared(file, directive)),
+            None if file.tree.source.missing_includes.is_empty() => {
+                findings.extend(undeclared_findings(file, directive))
+            }
             None => {}
         }
     }
@@ -33,11 +35,12 @@ fn fault_finding(file: &ParallelFile<'_>, directive: &ParsedDirective, fault: &D
         DirectiveFault::UnknownClause(word, _) => ("clause", word, clause_names(directive.api)),
         DirectiveFault::Syntax(reason) => {
             let mut finding = Finding::new(&MALFORMED_DIRECTIVE, file.location(directive.span), reason);
-            let next = file.tree.statements.get(directive.next).map_or(u32::MAX, |next| next.span.start);
-            let previous = directive.next.index().checked_sub(1).and_then(|index| file.tree.statements.raw.get(index));
+            let next = file.tree.statements.get(directive.next_statement).map_or(u32::MAX, |next| next.span.start);
+            let previous =
+                directive.next_statement.index().checked_sub(1).and_then(|index| file.tree.statements.raw.get(index));
             let gap = previous.map_or(0, |previous| previous.span.end)..next;
-            if file.tree.source.inactive.iter().any(|branch| gap.contains(&branch.start)) {
-                finding.lower(ParallelReason::InactiveBranch);
+            if file.tree.source.inactive_spans.iter().any(|branch| gap.contains(&branch.start)) {
+                finding.lower_severity(ParallelReason::InactiveBranch);
             }
             return finding;
         }
@@ -47,36 +50,36 @@ fn fault_finding(file: &ParallelFile<'_>, directive: &ParsedDirective, fault: &D
     if let DirectiveFault::UnknownClause(_, span) = fault {
         finding.blame(file.location(*span), "not a clause of the standard");
     }
-    finding.concerns(word);
+    finding.add_subject(word);
     if let Some(similar) = valid_names.into_iter().find(|name| name.len() > 4 && strsim::osa_distance(name, word) == 1)
     {
-        finding.lower(ParallelReason::Misspelling);
-        finding.help(format!("write '{similar}'"));
+        finding.lower_severity(ParallelReason::Misspelling);
+        finding.set_help(format!("write '{similar}'"));
     } else {
-        finding.lower(ParallelReason::Extension);
+        finding.lower_severity(ParallelReason::Extension);
     }
     finding
 }
 
-fn undeclared(file: &ParallelFile<'_>, directive: &ParsedDirective) -> Vec<Finding> {
+fn undeclared_findings(file: &ParallelFile<'_>, directive: &ParsedDirective) -> Vec<Finding> {
     let (names, mut findings) = (&file.directives.names, Vec::new());
     // A directive between two units has no scope.
-    if file.tree.units.iter().any(|unit| unit.opening == Some(directive.next))
-        || directive.next >= file.tree.statements.next_idx()
+    if file.tree.units.iter().any(|unit| unit.opening == Some(directive.next_statement))
+        || directive.next_statement >= file.tree.statements.next_idx()
     {
         return findings;
     }
     for clause in directive.clauses.iter().filter(|clause| clause.lists_variables) {
         for name in clause.references().map(|reference| reference.parts[0].name) {
             let text = names.text(name.name);
-            if file.resolved.is_undeclared(directive.next, name.name, names)
+            if file.resolved.is_undeclared(directive.next_statement, name.name, names)
                 && !file.is_in_inactive_text(text, Span::new(0, u32::MAX))
             {
                 let message = format!("'{text}' in the {} clause is not declared", clause.name.to_uppercase());
                 let mut finding = Finding::new(&MALFORMED_DIRECTIVE, file.location(directive.span), message);
-                finding.concerns(text);
+                finding.add_subject(text);
                 finding.blame(file.location(name.span), "no declaration is visible here");
-                finding.help(format!("remove '{text}' from the clause"));
+                finding.set_help(format!("remove '{text}' from the clause"));
                 findings.push(finding);
             }
         }

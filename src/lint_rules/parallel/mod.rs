@@ -69,7 +69,7 @@ impl Family for Parallel {
         let mut findings = malformed::findings(&file);
         let mut temporaries = DeviceTemporaries::default();
         for unit in file.tree.executable_units() {
-            for nest in ConstructNest::all(&file, unit) {
+            for nest in ConstructNest::for_unit(&file, unit) {
                 let effects = NestEffects::new(&nest);
                 findings.extend(iterations::findings(&effects, &mut temporaries));
                 findings.extend(team::findings(&effects));
@@ -83,7 +83,7 @@ impl Family for Parallel {
         findings.sort_by_key(|finding| std::cmp::Reverse(finding.severity));
         let mut seen = FxHashSet::default();
         findings.retain(|finding| {
-            let token = finding.suspect();
+            let token = finding.suspect_location();
             seen.insert((finding.rule.code, token.path.clone(), token.start, finding.message.clone()))
         });
         findings

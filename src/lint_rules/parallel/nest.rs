@@ -23,14 +23,14 @@ pub(super) struct SharingClause<'f> {
     /// The span of the variable's name in the clause, or of the whole DEFAULT clause.
     pub span: Span,
     /// The directive clause that lists the variable, if there is one.
-    pub list: Option<&'f Clause>,
+    pub listing_clause: Option<&'f Clause>,
 }
 
 /// A directive with its statements, or a DO CONCURRENT loop.
 pub(super) struct ParallelConstruct<'f> {
     /// The directive, or `None` for DO CONCURRENT.
     pub directive: Option<&'f ParsedDirective>,
-    pub end: Option<&'f ParsedDirective>,
+    pub end_directive: Option<&'f ParsedDirective>,
     /// The range of directives from the construct's opening directive to its END directive.
     pub directives: Range<DirectiveId>,
     /// The span of the directive or of the DO statement.
@@ -40,9 +40,9 @@ pub(super) struct ParallelConstruct<'f> {
     pub parent: Option<usize>,
     /// The loops whose iterations the construct distributes, outermost first.
     pub loops: Vec<AccessLoopId>,
-    pub is_understood: bool,
-    listed: FxHashMap<SymbolId, SharingClause<'f>>,
-    default: Option<SharingClause<'f>>,
+    pub is_analysable: bool,
+    listed_variables: FxHashMap<SymbolId, SharingClause<'f>>,
+    default_sharing: Option<SharingClause<'f>>,
     /// The variables of all loops in the construct, and the variables in the locality specifiers of its DO CONCURRENT
     /// loops.
     counters: FxHashSet<SymbolId>,
@@ -51,13 +51,13 @@ pub(super) struct ParallelConstruct<'f> {
 impl<'f> ParallelConstruct<'f> {
     /// Tests whether the directive is or includes one of the given leaf constructs. For example, PARALLEL DO includes
     /// PARALLEL and DO.
-    pub(super) fn has(&self, leaves: &[DirectiveLeaf]) -> bool {
-        self.directive.is_some_and(|directive| leaves.iter().any(|&leaf| directive.has(leaf)))
+    pub(super) fn has_any_leaf(&self, leaves: &[DirectiveLeaf]) -> bool {
+        self.directive.is_some_and(|directive| leaves.iter().any(|&leaf| directive.has_leaf(leaf)))
     }
 
     /// Returns the first clause called `name` on the directive or on its END directive.
     pub(super) fn clause(&self, name: &str) -> Option<&'f Clause> {
-        self.directive.into_iter().chain(self.end).find_map(|directive| directive.clause(name))
+        self.directive.into_iter().chain(self.end_directive).find_map(|directive| directive.clause(name))
     }
 
     /// Tests whether a variable is the counter of a loop of the construct.
@@ -66,19 +66,19 @@ impl<'f> ParallelConstruct<'f> {
     }
 
     /// Returns the data-sharing attribute of a variable if a clause lists the variable.
-    pub(super) fn listed(&self, symbol: SymbolId) -> Option<SharingClause<'f>> {
-        self.listed.get(&symbol).copied()
+    pub(super) fn listed_sharing(&self, symbol: SymbolId) -> Option<SharingClause<'f>> {
+        self.listed_variables.get(&symbol).copied()
     }
 
     /// Returns the data-sharing attribute that a variable gets from a clause that lists it, or from a DEFAULT clause.
-    pub(super) fn attribute(&self, symbol: SymbolId) -> Option<SharingClause<'f>> {
-        self.listed(symbol).or(self.default.filter(|_| !self.is_counter(symbol)))
+    pub(super) fn sharing(&self, symbol: SymbolId) -> Option<SharingClause<'f>> {
+        self.listed_sharing(symbol).or(self.default_sharing.filter(|_| !self.is_counter(symbol)))
     }
 
-    fn list(&mut self, file: &ParallelFile<'_>, name: Identifier, sharing: Sharing, list: Option<&'f Clause>) {
+    fn add_listed(&mut self, file: &ParallelFile<'_>, name: Identifier, sharing: Sharing, list: Option<&'f Clause>) {
         let Some(symbol) = file.symbol(self.statements.start, name) else { return };
-        if self.listed(symbol).is_none_or(|existing_clause| existing_clause.sharing < sharing) {
-            self.listed.insert(symbol, SharingClause { sharing, span: name.span, list });
+        if self.listed_sharing(symbol).is_none_or(|existing_clause| existing_clause.sharing < sharing) {
+            self.listed_variables.insert(symbol, SharingClause { sharing, span: name.span, listing_clause: list });
         }
     }
 }
@@ -86,7 +86,7 @@ impl<'f> ParallelConstruct<'f> {
 /// The constructs of one unit that belong to one standard: OpenMP, OpenACC or DO CONCURRENT.
 pub(super) struct ConstructNest<'f, 't> {
     pub file: &'f ParallelFile<'t>,
-    pub id: UnitId,
+    pub unit_id: UnitId,
     pub unit: &'f UnitAccesses,
     /// OpenMP or OpenACC, or `None` for DO CONCURRENT.
     pub api: Option<DirectiveApi>,
@@ -96,7 +96,7 @@ pub(super) struct ConstructNest<'f, 't> {
 
 impl<'f, 't> ConstructNest<'f, 't> {
     /// Returns the constructs of a unit, in one `ConstructNest` for each standard that the unit uses.
-    pub(super) fn all(file: &'f ParallelFile<'t>, id: UnitId) -> Vec<Self> {
+    pub(super) fn for_unit(file: &'f ParallelFile<'t>, id: UnitId) -> Vec<Self> {
         let (tree, directives) = (file.tree, &file.directives);
         let before = |end: StatementId| directives.regions.partition_point(|region| region.statements.start < end);
         let regions = before(tree.units[id].first)..before(tree.units[id].last + 1);
@@ -128,17 +128,22 @@ impl<'f, 't> ConstructNest<'f, 't> {
         }
         nests.extend(concurrent);
         nests.retain(|nest| {
-            let is_too_deep = |index| nest.chain(Some(index)).nth(MAX_DEPTH).is_some();
+            let is_too_deep = |index| nest.ancestors(Some(index)).nth(MAX_DEPTH).is_some();
             !limits::reached!(MAX_DEPTH, (0..nest.constructs.len()).any(is_too_deep))
         });
         nests
     }
 
     fn empty(file: &'f ParallelFile<'t>, id: UnitId, api: Option<DirectiveApi>) -> Self {
-        ConstructNest { file, id, unit: file.accesses.unit(id), api, constructs: Vec::new() }
+        ConstructNest { file, unit_id: id, unit: file.accesses.unit(id), api, constructs: Vec::new() }
     }
 
-    fn construct(&self, statements: Range<StatementId>, span: Span, parent: Option<usize>) -> ParallelConstruct<'f> {
+    fn new_construct(
+        &self,
+        statements: Range<StatementId>,
+        span: Span,
+        parent: Option<usize>,
+    ) -> ParallelConstruct<'f> {
         let mut counters = FxHashSet::default();
         for inner in self.loops_in(statements.clone()).map(|id| &self.unit.loops[id]) {
             counters.extend(inner.counter.as_ref().map(|counter| counter.symbol));
@@ -152,15 +157,15 @@ impl<'f, 't> ConstructNest<'f, 't> {
         }
         ParallelConstruct {
             directive: None,
-            end: None,
+            end_directive: None,
             directives: DirectiveId::new(0)..DirectiveId::new(0),
             span,
             statements,
             parent,
             loops: Vec::new(),
-            is_understood: true,
-            listed: FxHashMap::default(),
-            default: None,
+            is_analysable: true,
+            listed_variables: FxHashMap::default(),
+            default_sharing: None,
             counters,
         }
     }
@@ -168,25 +173,27 @@ impl<'f, 't> ConstructNest<'f, 't> {
     fn add_region(&mut self, region: &DirectiveRegion, parent: Option<usize>) {
         let (file, directives) = (self.file, &self.file.directives.all);
         let directive = &directives[region.directive];
-        let mut construct = self.construct(region.statements.clone(), directive.span, parent);
+        let mut construct = self.new_construct(region.statements.clone(), directive.span, parent);
         construct.directive = Some(directive);
-        construct.end = region.end.map(|end| &directives[end]);
+        construct.end_directive = region.end.map(|end| &directives[end]);
         construct.directives = region.directive..region.end.unwrap_or(region.directive);
-        construct.is_understood =
-            region.is_understood && !region.statements.is_empty() && !self.is_serial_variant(&construct);
+        construct.is_analysable =
+            region.is_well_formed && !region.statements.is_empty() && !self.is_serial_variant(&construct);
         for clause in &directive.clauses {
             if let Some(sharing) = Sharing::from_clause(clause.name) {
                 listed_names(file.tree, clause)
                     .into_iter()
-                    .for_each(|name| construct.list(file, name, sharing, Some(clause)));
+                    .for_each(|name| construct.add_listed(file, name, sharing, Some(clause)));
             } else if clause.name == "default" && directive.api == DirectiveApi::OpenMp {
                 let word = clause.references().next().map(|word| file.directives.names.text(word.parts[0].name.name));
                 let sharing = word.and_then(Sharing::from_clause);
-                construct.default = sharing.map(|sharing| SharingClause { sharing, span: clause.span, list: None });
+                construct.default_sharing =
+                    sharing.map(|sharing| SharingClause { sharing, span: clause.span, listing_clause: None });
             }
         }
         if directive.leaves.last().is_some_and(|leaf| leaf.governs_loop()) {
-            let collapsed = directive.clause("collapse").and_then(|clause| file.constant(directive.next, clause));
+            let collapsed =
+                directive.clause("collapse").and_then(|clause| file.clause_constant(directive.next_statement, clause));
             let count = collapsed.and_then(|count| usize::try_from(count).ok()).unwrap_or(1);
             construct.loops = self.loops_in(region.statements.clone()).take(count).collect();
         }
@@ -196,7 +203,7 @@ impl<'f, 't> ConstructNest<'f, 't> {
     /// Tests whether an inactive preprocessor branch in the outermost enclosing construct calls `omp_get_thread_num`.
     /// The active branch is then meant for a build without threads.
     fn is_serial_variant(&self, construct: &ParallelConstruct<'_>) -> bool {
-        let outermost = self.chain(construct.parent).last().map_or(construct, |index| &self.constructs[index]);
+        let outermost = self.ancestors(construct.parent).last().map_or(construct, |index| &self.constructs[index]);
         let last =
             outermost.statements.end.index().checked_sub(1).and_then(|last| self.file.tree.statements.raw.get(last));
         let end = last.map_or(0, |last| last.span.end).max(outermost.span.end);
@@ -206,12 +213,15 @@ impl<'f, 't> ConstructNest<'f, 't> {
     fn add_concurrent(&mut self, statement: StatementId, header: &ConcurrentHeader) {
         let (file, tree) = (self.file, self.file.tree);
         let Some(last) = tree.construct_of[statement].map(|construct| tree.constructs[construct].last) else { return };
-        let mut construct =
-            self.construct(statement..last + 1, tree.statements[statement].span, self.innermost(statement));
+        let mut construct = self.new_construct(
+            statement..last + 1,
+            tree.statements[statement].span,
+            self.innermost_construct(statement),
+        );
         construct.loops = self.loops_in(statement..statement + 1).collect();
         for locality in &header.locality {
             if let Some(sharing) = Sharing::from_clause(tree.names.text(locality.keyword.name)) {
-                locality.names.iter().for_each(|&name| construct.list(file, name, sharing, None));
+                locality.names.iter().for_each(|&name| construct.add_listed(file, name, sharing, None));
             }
         }
         self.constructs.push(construct);
@@ -225,53 +235,55 @@ impl<'f, 't> ConstructNest<'f, 't> {
 
     /// Returns the accesses of the given statements.
     pub(super) fn accesses_in(&self, statements: &Range<StatementId>) -> &'f [DataAccess] {
-        if statements.is_empty() { &[] } else { self.unit.within(statements.start..=statements.end - 1) }
+        if statements.is_empty() { &[] } else { self.unit.accesses_in(statements.start..=statements.end - 1) }
     }
 
     /// Returns the constructs that can be analysed, with their indices.
-    pub(super) fn understood(&self) -> impl Iterator<Item = (usize, &ParallelConstruct<'f>)> {
-        self.constructs.iter().enumerate().filter(|(_, construct)| construct.is_understood)
+    pub(super) fn analysable_constructs(&self) -> impl Iterator<Item = (usize, &ParallelConstruct<'f>)> {
+        self.constructs.iter().enumerate().filter(|(_, construct)| construct.is_analysable)
     }
 
     /// Returns the innermost construct around a statement.
-    pub(super) fn innermost(&self, statement: StatementId) -> Option<usize> {
+    pub(super) fn innermost_construct(&self, statement: StatementId) -> Option<usize> {
         let last = self.constructs.partition_point(|construct| construct.statements.start <= statement).checked_sub(1);
-        self.chain(last).find(|&index| self.constructs[index].statements.contains(&statement))
+        self.ancestors(last).find(|&index| self.constructs[index].statements.contains(&statement))
     }
 
     /// Returns a construct and its enclosing constructs, innermost first.
-    pub(super) fn chain(&self, innermost: Option<usize>) -> impl Iterator<Item = usize> + '_ {
+    pub(super) fn ancestors(&self, innermost: Option<usize>) -> impl Iterator<Item = usize> + '_ {
         std::iter::successors(innermost, |&index| self.constructs[index].parent)
     }
 
     /// Returns the innermost construct that includes one of the given leaf constructs, such as PARALLEL, searching
     /// outwards from `innermost` inclusive.
-    pub(super) fn enclosing(&self, innermost: Option<usize>, leaves: &[DirectiveLeaf]) -> Option<usize> {
-        self.chain(innermost).find(|&index| self.constructs[index].has(leaves))
+    pub(super) fn find_enclosing(&self, innermost: Option<usize>, leaves: &[DirectiveLeaf]) -> Option<usize> {
+        self.ancestors(innermost).find(|&index| self.constructs[index].has_any_leaf(leaves))
     }
 
     /// Returns the constructs around a statement that lie inside the construct `outer`, inner constructs first.
-    pub(super) fn inside(&self, statement: StatementId, outer: usize) -> impl Iterator<Item = usize> + '_ {
-        self.chain(self.innermost(statement)).take_while(move |&index| index > outer)
+    pub(super) fn nested_constructs(&self, statement: StatementId, outer: usize) -> impl Iterator<Item = usize> + '_ {
+        self.ancestors(self.innermost_construct(statement)).take_while(move |&index| index > outer)
     }
 
     /// Tests whether a variable in a statement denotes the same storage for all threads of the construct `outer`.
     /// THREADPRIVATE is not considered.
     pub(super) fn is_shared(&self, symbol: SymbolId, statement: StatementId, outer: usize) -> bool {
-        !self.inside(statement, outer).chain([outer]).any(|index| self.privatises(index, symbol))
+        !self.nested_constructs(statement, outer).chain([outer]).any(|index| self.privatises(index, symbol))
     }
 
     /// Tests whether a construct gives each of its threads, tasks or iterations a copy of a variable.
     pub(super) fn privatises(&self, index: usize, symbol: SymbolId) -> bool {
         let construct = &self.constructs[index];
         self.determined_privacy(index, symbol).unwrap_or_else(|| {
-            if !construct.has(&[Task, Taskloop]) || construct.has(&[Parallel]) {
+            if !construct.has_any_leaf(&[Task, Taskloop]) || construct.has_any_leaf(&[Parallel]) {
                 // The variables of a plain TARGET construct may be copies on the device.
-                return construct.has(&[Target]) && !construct.has(&[Parallel, Teams]) && construct.loops.is_empty();
+                return construct.has_any_leaf(&[Target])
+                    && !construct.has_any_leaf(&[Parallel, Teams])
+                    && construct.loops.is_empty();
             }
             // A task shares only the variables that the whole team shares.
-            let team = self.enclosing(construct.parent, &[Parallel]);
-            let mut outer = self.chain(construct.parent).take_while(|&outer| Some(outer) >= team);
+            let team = self.find_enclosing(construct.parent, &[Parallel]);
+            let mut outer = self.ancestors(construct.parent).take_while(|&outer| Some(outer) >= team);
             team.is_none() && !self.file.is_static(symbol)
                 || outer.any(|outer| self.determined_privacy(outer, symbol) == Some(true))
         })
@@ -285,18 +297,19 @@ impl<'f, 't> ConstructNest<'f, 't> {
         {
             return Some(!self.file.is_static(symbol));
         }
-        if construct.listed(symbol).is_none() && self.may_list_unseen(index, symbol) {
+        if construct.listed_sharing(symbol).is_none() && self.may_list_in_inactive_text(index, symbol) {
             return Some(true);
         }
-        if let Some(attribute) = construct.attribute(symbol) {
+        if let Some(attribute) = construct.sharing(symbol) {
             return Some(attribute.sharing != Sharing::Shared);
         }
-        let has_own_counters = self.api != Some(DirectiveApi::OpenMp) || construct.has(&[Parallel, Teams, Task]);
+        let has_own_counters =
+            self.api != Some(DirectiveApi::OpenMp) || construct.has_any_leaf(&[Parallel, Teams, Task]);
         (construct.is_counter(symbol) && (has_own_counters || !construct.loops.is_empty())).then_some(true)
     }
 
     /// Tests whether a continuation line of a directive in an inactive preprocessor branch may list a variable.
-    pub(super) fn may_list_unseen(&self, index: usize, symbol: SymbolId) -> bool {
+    pub(super) fn may_list_in_inactive_text(&self, index: usize, symbol: SymbolId) -> bool {
         let (file, construct) = (self.file, &self.constructs[index]);
         let lines = Span::new(construct.span.start, file.tree.statements[construct.statements.start].span.start);
         file.is_in_inactive_text(file.tree.names.text(file.resolved.symbol(symbol).name), lines)
@@ -308,8 +321,8 @@ impl<'f, 't> ConstructNest<'f, 't> {
         statements: &Range<StatementId>,
     ) -> impl Iterator<Item = (DirectiveId, &'f ParsedDirective)> + use<'f> {
         let (directives, api) = (&self.file.directives.all, self.api);
-        let first = directives.raw.partition_point(|directive| directive.next < statements.start);
-        let end = directives.raw.partition_point(|directive| directive.next <= statements.end);
+        let first = directives.raw.partition_point(|directive| directive.next_statement < statements.start);
+        let end = directives.raw.partition_point(|directive| directive.next_statement <= statements.end);
         let ids = (first..end).map(DirectiveId::new);
         ids.map(|id| (id, &directives[id]))
             .filter(move |(_, directive)| Some(directive.api) == api && !directive.is_end)

@@ -4,7 +4,7 @@
 //! A finding needs a certain fault, so the rules ignore uncertain accesses. A fix needs the opposite: every access that
 //! may occur must be harmless.
 
-use camfort_semantics::flow::{canonical, is_statement_function};
+use camfort_semantics::flow::{canonical_symbol, is_statement_function};
 use camfort_semantics::names::{Symbol, SymbolId};
 use camfort_semantics::procedures::listed_names;
 use camfort_semantics::values::accesses::DataAccess;
@@ -16,7 +16,7 @@ use camfort_syntax::directives::{Clause, DirectiveApi};
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{StatementKind, Tree};
 
-use super::clauses::{ClauseAdvice, NewClause, is_moved};
+use super::clauses::{ClauseAdvice, NewClause, must_leave_clause};
 use super::coverage::VariableFlow;
 use super::effects::NestEffects;
 use super::file::concurrent_header;
@@ -36,7 +36,8 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
     /// Prepares to examine the advice.
     pub(super) fn new(effects: &'a NestEffects<'n, 'f, 't>, advice: &'a ClauseAdvice) -> Self {
         let nest = effects.nest;
-        let (construct, variable) = (&nest.constructs[advice.construct], nest.file.resolved.symbol(advice.symbol));
+        let (construct, variable) =
+            (&nest.constructs[advice.construct_index], nest.file.resolved.symbol(advice.symbol));
         ClauseChange { effects, nest, construct, advice, variable }
     }
 
@@ -73,7 +74,7 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
             let is_exact = self.accesses().all(|access| is_exact_reduction(self.nest, access, operator));
             return (!is_exact).then(|| format!("a reduction may compute another value of '{name}' than the loop"));
         }
-        let mut flow = VariableFlow::new(self.effects, self.advice.construct, self.advice.symbol);
+        let mut flow = VariableFlow::new(self.effects, self.advice.construct_index, self.advice.symbol);
         if !flow.sets_before_use(clause == NewClause::FirstPrivate) {
             Some(format!("the region may use a value of '{name}' that the same iteration or thread has not set"))
         } else if clause == NewClause::LastPrivate {
@@ -116,7 +117,7 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
             (Some(DirectiveApi::OpenMp), NewClause::Reduction(_)) => &[Teams, Do, Loop, Simd, Taskloop],
         };
         let does_not_wait = construct.clause("nowait").or(construct.clause("nogroup")).is_some();
-        construct.has(leaves) && !(has_result && (does_not_wait || construct.loops.is_empty()))
+        construct.has_any_leaf(leaves) && !(has_result && (does_not_wait || construct.loops.is_empty()))
     }
 
     /// Tests whether a DO CONCURRENT statement shows that its compiler knows the new locality. Many compilers lack
@@ -136,7 +137,10 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
     /// Tests whether a clause that stays, on the directive or inside its construct, names the variable.
     fn is_in_other_clause(&self) -> bool {
         let (construct, symbol) = (self.construct, self.advice.symbol);
-        let old = construct.listed(symbol).filter(|_| is_moved(construct, symbol)).and_then(|attribute| attribute.list);
+        let old = construct
+            .listed_sharing(symbol)
+            .filter(|_| must_leave_clause(construct, symbol))
+            .and_then(|attribute| attribute.listing_clause);
         let returns_result = |clause: &Clause| {
             matches!(self.advice.clause, NewClause::Reduction(_))
                 && (clause.name == "copy" || clause.name == "map" && matches!(&*clause.modifiers, "" | "tofrom"))
@@ -147,7 +151,9 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
             _ => self.lists_variable(clause) && !returns_result(clause),
         };
         let inner = self.nest.directives_in(&construct.statements).filter(|(id, _)| construct.directives.start < *id);
-        let inner = inner.map(|(_, directive)| directive).filter(|directive| directive.next < construct.statements.end);
+        let inner = inner
+            .map(|(_, directive)| directive)
+            .filter(|directive| directive.next_statement < construct.statements.end);
         construct.directive.into_iter().flat_map(|directive| &directive.clauses).any(is_obstacle)
             || !self.is_input()
                 && inner.flat_map(|directive| &directive.clauses).any(|clause| self.lists_variable(clause))
@@ -164,21 +170,22 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
             clauses.any(|clause| self.lists_variable(clause))
         };
         // The new clause is a reference to the variable in the enclosing constructs.
-        let is_named_where_required = nest.chain(construct.parent).all(|outer| {
+        let is_named_where_required = nest.ancestors(construct.parent).all(|outer| {
             nest.constructs[outer].clause("default").is_none()
-                || nest.constructs[outer].attribute(symbol).is_some()
+                || nest.constructs[outer].sharing(symbol).is_some()
                 || names_variable(outer)
         });
         let is_acc = nest.api == Some(DirectiveApi::OpenAcc);
         // A device has its own copy of a scalar, unless a clause maps it.
-        let device = nest.enclosing(construct.parent, if is_acc { &[Parallel, Serial, Kernels] } else { &[Target] });
-        let is_mapped = device.is_none() || self.is_input() || nest.chain(construct.parent).any(names_variable);
+        let device =
+            nest.find_enclosing(construct.parent, if is_acc { &[Parallel, Serial, Kernels] } else { &[Target] });
+        let is_mapped = device.is_none() || self.is_input() || nest.ancestors(construct.parent).any(names_variable);
         // A worksharing construct requires a variable that its team shares.
-        let is_worksharing = construct.has(&[Do, Loop, Distribute, Sections, Single])
-            && !construct.has(&[Parallel, Teams, Serial, Kernels]);
-        let is_shared = match nest.enclosing(construct.parent, &[Parallel, Teams, Serial, Kernels]) {
+        let is_worksharing = construct.has_any_leaf(&[Do, Loop, Distribute, Sections, Single])
+            && !construct.has_any_leaf(&[Parallel, Teams, Serial, Kernels]);
+        let is_shared = match nest.find_enclosing(construct.parent, &[Parallel, Teams, Serial, Kernels]) {
             Some(team) => {
-                is_acc || nest.chain(construct.parent).all(|outer| outer < team || !nest.privatises(outer, symbol))
+                is_acc || nest.ancestors(construct.parent).all(|outer| outer < team || !nest.privatises(outer, symbol))
             }
             None => nest.file.is_static(symbol) || self.variable.is_dummy && !self.variable.is_value,
         };
@@ -195,7 +202,7 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
         // A derived type may have pointer components, a defined assignment or a final procedure.
         let has_intrinsic_type = variable.type_.is_some_and(|type_| type_.bytes().is_some() || type_.is_character());
         let origin = file.resolved.origin(file.tree, self.advice.symbol);
-        is_visible.map(|symbol| canonical(file.resolved, symbol)) == Some(self.advice.symbol)
+        is_visible.map(|symbol| canonical_symbol(file.resolved, symbol)) == Some(self.advice.symbol)
             && (has_intrinsic_type || variable.is_pointer)
             && (is_plain_copy || !(variable.is_pointer || variable.is_allocatable))
             && !(variable.is_optional || may_have_assumed_size)
@@ -209,19 +216,19 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
     /// Tests whether the construct may access the variable without naming it. Such an access is to the original.
     fn may_be_accessed_indirectly(&self) -> bool {
         let (file, variable, symbol) = (self.nest.file, self.variable, self.advice.symbol);
-        let is_global = variable.in_common || !file.accesses.procedures.is_local(self.nest.id, variable);
+        let is_global = variable.in_common || !file.accesses.procedures.is_local(self.nest.unit_id, variable);
         let has_calls =
             self.effects.calls_in(&self.construct.statements).iter().any(|call| !call.name.starts_with("omp_"));
         variable.is_target
             || self.nest.unit.escaped.contains(&symbol)
-            || has_calls && (is_global || file.is_used_inside(self.nest.id, symbol))
+            || has_calls && (is_global || file.is_used_by_internal(self.nest.unit_id, symbol))
             || self.has_other_name(symbol)
     }
 
     /// Tests whether a statement function or an associate name refers to a variable.
     fn has_other_name(&self, symbol: SymbolId) -> bool {
         let (file, mut has_alias) = (self.nest.file, false);
-        for &id in file.accesses.procedures.statements(self.nest.id) {
+        for &id in file.accesses.procedures.statements(self.nest.unit_id) {
             let kind = &file.tree.statements[id].kind;
             let is_function = matches!(kind, StatementKind::Assignment { target, .. }
                 if is_statement_function(file.resolved, id, target));
@@ -235,9 +242,9 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
 
     /// Tests whether a write is in an inner construct that divides its work, so that one clause cannot be enough.
     fn is_in_inner_construct(&self, write: &DataAccess) -> bool {
-        self.nest.inside(write.statement, self.advice.construct).any(|index| {
+        self.nest.nested_constructs(write.statement, self.advice.construct_index).any(|index| {
             let inner = &self.nest.constructs[index];
-            let is_sequential = inner.has(&[Atomic, Critical, Ordered]) || inner.clause("seq").is_some();
+            let is_sequential = inner.has_any_leaf(&[Atomic, Critical, Ordered]) || inner.clause("seq").is_some();
             // The lanes of one gang may fill its work array together.
             let is_in_gang = self.nest.api == Some(DirectiveApi::OpenAcc) && self.advice.clause == NewClause::Private;
             !is_sequential && !is_in_gang

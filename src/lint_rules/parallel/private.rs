@@ -24,34 +24,41 @@ use super::rules::{PRIVATE_NOT_INITIALISED, PRIVATE_VALUE_LOST};
 pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
     let (nest, file) = (effects.nest, effects.nest.file);
     let mut findings = Vec::new();
-    for (index, construct) in nest.understood() {
+    for (index, construct) in nest.analysable_constructs() {
         let mut positions: FxHashMap<SymbolId, usize> = FxHashMap::default();
         let mut variables: Vec<PrivateVariable<'_, '_, '_, '_>> = Vec::new();
         for access in nest.accesses_in(&construct.statements).iter().filter(|access| access.guard != Condition::False) {
             let symbol = access.variable.symbol;
             let is_undefined =
                 |clause: &SharingClause<'_>| matches!(clause.sharing, Sharing::Private | Sharing::LastPrivate);
-            let Some(clause) = construct.attribute(symbol).filter(is_undefined) else { continue };
+            let Some(clause) = construct.sharing(symbol).filter(is_undefined) else { continue };
             // The bounds of a loop are evaluated before it makes its copies, but after a team has made them.
             let is_bound =
                 access.statement == construct.statements.start && !construct.loops.is_empty() && access.kind.may_read();
             if is_bound
                 && !(nest.api == Some(DirectiveApi::OpenMp)
-                    && construct.has(&[Parallel, Teams])
-                    && clause.list.is_none())
-                || nest.inside(access.statement, index).any(|inner| has_own_copy(nest, inner, symbol))
+                    && construct.has_any_leaf(&[Parallel, Teams])
+                    && clause.listing_clause.is_none())
+                || nest.nested_constructs(access.statement, index).any(|inner| has_own_copy(nest, inner, symbol))
             {
                 continue;
             }
             let position = *positions.entry(symbol).or_insert(variables.len());
             if position == variables.len() {
-                variables.push(PrivateVariable { effects, nest, index, symbol, clause, accesses: Vec::new() });
+                variables.push(PrivateVariable {
+                    effects,
+                    nest,
+                    construct_index: index,
+                    symbol,
+                    clause,
+                    accesses: Vec::new(),
+                });
             }
             variables[position].accesses.push(access);
         }
-        for variable in variables.iter().filter(|variable| variable.is_visible()) {
-            let finding = variable.uninitialised().or_else(|| variable.lost());
-            findings.extend(finding.filter(|_| !file.threadprivate.may_apply(variable.symbol)));
+        for variable in variables.iter().filter(|variable| variable.is_fully_tracked()) {
+            let finding = variable.check_uninitialised().or_else(|| variable.check_lost_value());
+            findings.extend(finding.filter(|_| !file.threadprivate.may_be_threadprivate(variable.symbol)));
         }
     }
     with_replacements(effects, findings)
@@ -60,7 +67,7 @@ pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
 /// Tests whether a construct has a private copy of a variable that is not initialised from the variable's value
 /// outside.
 fn has_own_copy(nest: &ConstructNest<'_, '_>, index: usize, symbol: SymbolId) -> bool {
-    nest.constructs[index].attribute(symbol).is_some_and(|clause| clause.sharing == Sharing::Private)
+    nest.constructs[index].sharing(symbol).is_some_and(|clause| clause.sharing == Sharing::Private)
 }
 
 /// Tests whether a write that follows a read in the source may still execute before it, in a loop within the given
@@ -72,8 +79,8 @@ fn may_precede(
     statements: &Range<StatementId>,
 ) -> bool {
     let unit = nest.unit;
-    let common = unit.common_loop(write.innermost, read.innermost);
-    let is_dominated = unit.is_inside(write.innermost, read.innermost)
+    let common = unit.common_loop(write.innermost_loop, read.innermost_loop);
+    let is_dominated = unit.is_inside(write.innermost_loop, read.innermost_loop)
         && write.guard.evidently_implies(&read.guard)
         && !read.is_masked;
     unit.cycle_around(read.statement).is_some()
@@ -87,9 +94,10 @@ pub(super) fn read_after<'f>(
     symbol: SymbolId,
 ) -> Option<&'f DataAccess> {
     let (nest, construct) = (effects.nest, &effects.nest.constructs[index]);
-    let rest = construct.statements.end..nest.file.tree.units[nest.id].last + 1;
-    let own_constructs =
-        |access: &DataAccess| nest.chain(nest.innermost(access.statement)).take_while(|&inner| inner > index);
+    let rest = construct.statements.end..nest.file.tree.units[nest.unit_id].last + 1;
+    let own_constructs = |access: &DataAccess| {
+        nest.ancestors(nest.innermost_construct(access.statement)).take_while(|&inner| inner > index)
+    };
     let mut later_accesses = nest.accesses_in(&rest).iter().filter(|access| {
         access.variable.symbol == symbol
             && access.kind != AccessKind::Inquire
@@ -98,7 +106,7 @@ pub(super) fn read_after<'f>(
     let read = later_accesses.next().filter(|access| access.kind == AccessKind::Read)?;
     let entry = nest.unit.points(construct.statements.start).first()?;
     let is_certain = read.guard.evidently_implies(&entry.guard)
-        && own_constructs(read).all(|inner| nest.constructs[inner].is_understood)
+        && own_constructs(read).all(|inner| nest.constructs[inner].is_analysable)
         && !later_accesses.any(|write| write.kind.may_write() && may_precede(nest, write, read, &rest))
         && !nest.file.accesses.hidden.may_hide(nest.file.resolved.symbol(symbol).name, rest.start, read.statement);
     is_certain.then_some(read)
@@ -108,7 +116,7 @@ pub(super) fn read_after<'f>(
 struct PrivateVariable<'a, 'n, 'f, 't> {
     effects: &'a NestEffects<'n, 'f, 't>,
     nest: &'n ConstructNest<'f, 't>,
-    index: usize,
+    construct_index: usize,
     symbol: SymbolId,
     clause: SharingClause<'f>,
     /// The accesses to the private copy, in the order of execution.
@@ -117,14 +125,14 @@ struct PrivateVariable<'a, 'n, 'f, 't> {
 
 impl<'f> PrivateVariable<'_, '_, 'f, '_> {
     fn statements(&self) -> &Range<StatementId> {
-        &self.nest.constructs[self.index].statements
+        &self.nest.constructs[self.construct_index].statements
     }
 
     /// Tests whether all accesses to the private copy are known, and the copy really starts undefined.
-    fn is_visible(&self) -> bool {
+    fn is_fully_tracked(&self) -> bool {
         let (file, statements) = (self.nest.file, self.statements());
         let variable = file.resolved.symbol(self.symbol);
-        let is_by_default = self.nest.constructs[self.index].listed(self.symbol).is_none();
+        let is_by_default = self.nest.constructs[self.construct_index].listed_sharing(self.symbol).is_none();
         // An array of assumed size is shared whatever the default is.
         let may_have_assumed_size = variable.is_dummy
             && self
@@ -140,22 +148,24 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
             .effects
             .calls_in(statements)
             .iter()
-            .any(|call| call.unit.is_some_and(|unit| file.tree.units[unit].parent == Some(self.nest.id)));
+            .any(|call| call.unit.is_some_and(|unit| file.tree.units[unit].parent == Some(self.nest.unit_id)));
         matches!(variable.kind, SymbolKind::Variable)
-            && !(variable.is_doubtful || variable.equivalenced || variable.is_volatile || is_set_by_type)
-            && !(is_by_default && (may_have_assumed_size || self.nest.may_list_unseen(self.index, self.symbol)))
-            && !(has_internal_call && file.accesses.changed_inside(self.nest.id).contains(&self.symbol))
+            && !(variable.is_doubtful || variable.is_equivalenced || variable.is_volatile || is_set_by_type)
+            && !(is_by_default
+                && (may_have_assumed_size || self.nest.may_list_in_inactive_text(self.construct_index, self.symbol)))
+            && !(has_internal_call && file.accesses.changed_by_internal(self.nest.unit_id).contains(&self.symbol))
             && !file.accesses.hidden.may_hide(variable.name, statements.start, statements.end - 1)
     }
 
     /// Returns the assignment to the variable before the construct, if nothing reads the assigned value before the
     /// construct starts.
     fn unused_definition(&self) -> Option<&'f DataAccess> {
-        let before = self.nest.accesses_in(&(self.nest.file.tree.units[self.nest.id].first..self.statements().start));
+        let before =
+            self.nest.accesses_in(&(self.nest.file.tree.units[self.nest.unit_id].first..self.statements().start));
         let last = before
             .iter()
             .rfind(|access| access.variable.symbol == self.symbol && access.kind != AccessKind::Inquire)?;
-        let is_copy = self.nest.chain(self.nest.innermost(last.statement)).any(|enclosing_construct| {
+        let is_copy = self.nest.ancestors(self.nest.innermost_construct(last.statement)).any(|enclosing_construct| {
             !self.nest.constructs[enclosing_construct].statements.contains(&self.statements().start)
                 && self.nest.privatises(enclosing_construct, self.symbol)
         });
@@ -163,7 +173,7 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
     }
 
     /// Reports a private variable that is read before it is set (P003).
-    fn uninitialised(&self) -> Option<AdvisedFinding> {
+    fn check_uninitialised(&self) -> Option<AdvisedFinding> {
         let definition = self.unused_definition();
         let mut invariance = None;
         for (position, &read) in self.accesses.iter().enumerate().filter(|(_, access)| access.kind.may_read()) {
@@ -191,7 +201,7 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
                 return Some(self.uninitialised_finding(reason, read, definition, None));
             }
             let Some(definition) = definition.filter(|_| !read.is_masked) else { continue };
-            let invariance = invariance.get_or_insert_with(|| Invariance::new(self.effects, self.index));
+            let invariance = invariance.get_or_insert_with(|| Invariance::new(self.effects, self.construct_index));
             let skipped = writes.iter().map(|write| invariance.invariant_part(&write.guard).not());
             let conditions: Vec<Condition> =
                 skipped.chain([&read.guard, &definition.guard].map(|guard| invariance.invariant_part(guard))).collect();
@@ -218,7 +228,7 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
         write: Option<&DataAccess>,
     ) -> AdvisedFinding {
         let file = self.nest.file;
-        let name = file.name(read);
+        let name = file.variable_name(read);
         let name = name.split('%').next().unwrap_or_default();
         let message = match write {
             Some(_) => format!("'{name}' is private, so it does not keep its value from before the region"),
@@ -235,8 +245,8 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
             finding.cite(file.location(write.span), "the region sets it only under a condition");
         }
         let is_input = self.accesses.iter().all(|access| !access.kind.may_change());
-        let construct = &self.nest.constructs[self.index];
-        let can_share = self.nest.api == Some(DirectiveApi::OpenMp) && construct.has(&[Parallel, Teams]);
+        let construct = &self.nest.constructs[self.construct_index];
+        let can_share = self.nest.api == Some(DirectiveApi::OpenMp) && construct.has_any_leaf(&[Parallel, Teams]);
         let clause = match common_operator(self.nest, self.accesses.iter().copied()) {
             Some(operator) if read.variable.components.is_empty() => NewClause::Reduction(operator),
             _ if is_input && can_share => NewClause::Shared,
@@ -248,31 +258,33 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
     }
 
     fn advice(&self, name: &str, clause: NewClause) -> ClauseAdvice {
-        ClauseAdvice { construct: self.index, symbol: self.symbol, name: name.to_owned(), clause }
+        ClauseAdvice { construct_index: self.construct_index, symbol: self.symbol, name: name.to_owned(), clause }
     }
 
     /// Reports a private variable that is read after its region (P004).
-    fn lost(&self) -> Option<AdvisedFinding> {
-        let (nest, file, construct) = (self.nest, self.nest.file, &self.nest.constructs[self.index]);
+    fn check_lost_value(&self) -> Option<AdvisedFinding> {
+        let (nest, file, construct) = (self.nest, self.nest.file, &self.nest.constructs[self.construct_index]);
         let variable = file.resolved.symbol(self.symbol);
         if self.clause.sharing != Sharing::Private || construct.is_counter(self.symbol) {
             return None;
         }
         let write = self.accesses.iter().rfind(|access| access.kind == AccessKind::Write)?;
-        let read = read_after(self.effects, self.index, self.symbol)?;
+        let read = read_after(self.effects, self.construct_index, self.symbol)?;
         let is_local =
-            file.accesses.procedures.is_local(nest.id, variable) && !variable.in_common && !variable.is_target;
-        if !is_local || file.accesses.changed_inside(nest.id).contains(&self.symbol) || read.variable != write.variable
+            file.accesses.procedures.is_local(nest.unit_id, variable) && !variable.in_common && !variable.is_target;
+        if !is_local
+            || file.accesses.changed_by_internal(nest.unit_id).contains(&self.symbol)
+            || read.variable != write.variable
         {
             return None;
         }
-        let name = file.name(read);
+        let name = file.variable_name(read);
         let message = format!("'{name}' is read after a region that sets only private copies of it");
         let mut finding = file.finding(&PRIVATE_VALUE_LOST, None, (read.statement, &name), message);
         finding.blame(file.location(read.span), "has the value from before the region");
         finding.cite(file.location(self.clause.span), "the private copies are discarded when the region ends");
         finding.cite(file.location(write.span), "this sets a copy");
-        finding.help("store the result in a shared variable");
+        finding.set_help("store the result in a shared variable");
         let can_keep_last = nest.api == Some(DirectiveApi::OpenMp)
             && !construct.loops.is_empty()
             && read.variable.components.is_empty();

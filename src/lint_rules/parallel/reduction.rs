@@ -22,7 +22,7 @@ fn reduction_operator(nest: &ConstructNest<'_, '_>, access: &DataAccess) -> Opti
     let (file, value) = (nest.file, assigned_value(nest.file, access.statement)?);
     let mut variable_accesses = nest
         .unit
-        .within(access.statement..=access.statement)
+        .accesses_in(access.statement..=access.statement)
         .iter()
         .filter(|candidate| candidate.variable == access.variable);
     let (read, write) = (variable_accesses.next()?, variable_accesses.next()?);
@@ -47,8 +47,8 @@ fn reduction_operator(nest: &ConstructNest<'_, '_>, access: &DataAccess) -> Opti
     let ExpressionKind::Binary(operations) = &value.kind else { return None };
     match operations.rest.iter().find(|(_, operand)| is_variable(operand)) {
         Some((BinaryOperator::Subtract, _)) => None,
-        Some((operator, _)) => identifier(operator),
-        None => identifier(&operations.rest.first().filter(|_| is_variable(&operations.first))?.0),
+        Some((operator, _)) => reduction_identifier(operator),
+        None => reduction_identifier(&operations.rest.first().filter(|_| is_variable(&operations.first))?.0),
     }
 }
 
@@ -61,7 +61,7 @@ pub(super) fn is_exact_reduction(nest: &ConstructNest<'_, '_>, access: &DataAcce
         file.resolved.classify(file.tree, id, function).last() == Some(&PartClass::Intrinsic)
     } else {
         matches!(&value.kind, ExpressionKind::Binary(chain)
-            if chain.rest.iter().all(|(binary_operator, _)| identifier(binary_operator).is_some()))
+            if chain.rest.iter().all(|(binary_operator, _)| reduction_identifier(binary_operator).is_some()))
     };
     let type_ = file.resolved.symbol(access.variable.symbol).type_;
     reduction_operator(nest, access) == Some(operator)
@@ -70,7 +70,7 @@ pub(super) fn is_exact_reduction(nest: &ConstructNest<'_, '_>, access: &DataAcce
 }
 
 fn assigned_value<'t>(file: &ParallelFile<'t>, id: StatementId) -> Option<&'t Expression> {
-    if let StatementKind::Assignment { value, .. } = file.tree.statements[id].kind.executed() {
+    if let StatementKind::Assignment { value, .. } = file.tree.statements[id].kind.executed_statement() {
         Some(value)
     } else {
         None
@@ -78,7 +78,7 @@ fn assigned_value<'t>(file: &ParallelFile<'t>, id: StatementId) -> Option<&'t Ex
 }
 
 /// Returns the reduction identifier for an operator.
-fn identifier(operator: &BinaryOperator) -> Option<&'static str> {
+fn reduction_identifier(operator: &BinaryOperator) -> Option<&'static str> {
     match operator {
         BinaryOperator::Add | BinaryOperator::Subtract => Some("+"),
         BinaryOperator::Multiply => Some("*"),

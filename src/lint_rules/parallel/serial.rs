@@ -18,9 +18,9 @@ const MAX_DEPTH: usize = 4;
 /// Tests whether the clauses limit a PARALLEL construct to one thread, and a TEAMS construct to one team.
 pub(super) fn has_one_thread(nest: &ConstructNest<'_, '_>, index: usize) -> bool {
     let construct = &nest.constructs[index];
-    let has_one_team = is_one(nest, index, "num_teams") || is_switched_off(nest, index, Teams);
-    let has_one_member = is_one(nest, index, "num_threads") || is_switched_off(nest, index, Parallel);
-    (!construct.has(&[Teams]) || has_one_team) && (!construct.has(&[Parallel]) || has_one_member)
+    let has_one_team = is_clause_one(nest, index, "num_teams") || is_switched_off(nest, index, Teams);
+    let has_one_member = is_clause_one(nest, index, "num_threads") || is_switched_off(nest, index, Parallel);
+    (!construct.has_any_leaf(&[Teams]) || has_one_team) && (!construct.has_any_leaf(&[Parallel]) || has_one_member)
 }
 
 /// Tests whether the OpenACC construct `compute` runs the loop construct `inner` in order: on the host, or with one
@@ -29,7 +29,7 @@ pub(super) fn is_serial_on_device(nest: &ConstructNest<'_, '_>, compute: usize, 
     let levels = [("gang", "num_gangs"), ("worker", "num_workers"), ("vector", "vector_length")];
     let is_named = |level: &str| nest.constructs[inner].clause(level).is_some();
     let has_level = levels.iter().any(|(level, _)| is_named(level));
-    levels.iter().all(|(level, size)| has_level && !is_named(level) || is_one(nest, compute, size))
+    levels.iter().all(|(level, size)| has_level && !is_named(level) || is_clause_one(nest, compute, size))
         || is_switched_off(nest, compute, Parallel)
 }
 
@@ -45,12 +45,12 @@ pub(super) fn is_switched_off(nest: &ConstructNest<'_, '_>, index: usize, leaf: 
     let is_applicable =
         |clause: &&Clause| clause.name == "if" && (clause.modifiers.is_empty() || clause.has_modifier(leaf.name()));
     let clauses = construct.directive.iter().flat_map(|directive| &directive.clauses).filter(is_applicable);
-    clauses.flat_map(|clause| &clause.items).any(|condition| scope.truth(condition) == Some(false))
+    clauses.flat_map(|clause| &clause.items).any(|condition| scope.evaluate(condition) == Some(false))
 }
 
-fn is_one(nest: &ConstructNest<'_, '_>, index: usize, clause: &str) -> bool {
+fn is_clause_one(nest: &ConstructNest<'_, '_>, index: usize, clause: &str) -> bool {
     let construct = &nest.constructs[index];
-    construct.clause(clause).and_then(|clause| nest.file.constant(construct.statements.start, clause)) == Some(1)
+    construct.clause(clause).and_then(|clause| nest.file.clause_constant(construct.statements.start, clause)) == Some(1)
 }
 
 /// The place at which a logical constant expression is evaluated.
@@ -67,7 +67,7 @@ struct ConstantScope<'a> {
 impl ConstantScope<'_> {
     /// Returns the value of a logical expression, if constants determine it.
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other expression has an unknown value")]
-    fn truth(self, expression: &Expression) -> Option<bool> {
+    fn evaluate(self, expression: &Expression) -> Option<bool> {
         match &expression.kind {
             ExpressionKind::Literal(literal) => {
                 if let LiteralKind::Logical(truth) = literal.kind {
@@ -76,26 +76,26 @@ impl ConstantScope<'_> {
                     None
                 }
             }
-            ExpressionKind::Parenthesised(inner) => self.truth(inner),
-            ExpressionKind::Unary(UnaryOperator::Not, inner) => self.truth(inner).map(|truth| !truth),
-            ExpressionKind::Binary(operations) => self.operations(operations),
-            ExpressionKind::Reference(reference) => self.named_constant(reference.as_name()?.name),
+            ExpressionKind::Parenthesised(inner) => self.evaluate(inner),
+            ExpressionKind::Unary(UnaryOperator::Not, inner) => self.evaluate(inner).map(|truth| !truth),
+            ExpressionKind::Binary(operations) => self.evaluate_operations(operations),
+            ExpressionKind::Reference(reference) => self.evaluate_named_constant(reference.as_name()?.name),
             _ => None,
         }
     }
 
-    fn operations(self, operations: &Operations) -> Option<bool> {
+    fn evaluate_operations(self, operations: &Operations) -> Option<bool> {
         let (operator, second) = operations.rest.first()?;
         if matches!(operator, BinaryOperator::And | BinaryOperator::Or) {
             let decisive = *operator == BinaryOperator::Or;
-            let values: Vec<Option<bool>> = operations.operands().map(|operand| self.truth(operand)).collect();
+            let values: Vec<Option<bool>> = operations.operands().map(|operand| self.evaluate(operand)).collect();
             return if values.contains(&Some(decisive)) {
                 Some(decisive)
             } else {
                 (!values.contains(&None)).then_some(!decisive)
             };
         }
-        let integer = |operand| self.view.names().constant_with_names(self.names, self.statement, operand);
+        let integer = |operand| self.view.names().integer_constant_with_names(self.names, self.statement, operand);
         let order = integer(&operations.first)?.cmp(&integer(second)?);
         match operator {
             BinaryOperator::Equal => Some(order.is_eq()),
@@ -108,20 +108,22 @@ impl ConstantScope<'_> {
         }
     }
 
-    fn named_constant(self, name: Name) -> Option<bool> {
+    fn evaluate_named_constant(self, name: Name) -> Option<bool> {
         if limits::reached!(MAX_DEPTH, self.depth >= MAX_DEPTH) {
             return None;
         }
         let (tree, resolved, depth) = (self.view.tree(), self.view.names(), self.depth + 1);
         let symbol = resolved.symbol_at(self.statement, name);
-        if let Some(symbol) = symbol.filter(|&symbol| resolved.symbol(symbol).declared.is_some()) {
+        if let Some(symbol) = symbol.filter(|&symbol| resolved.symbol(symbol).declaration_span.is_some()) {
             let is_constant = matches!(resolved.symbol(symbol).kind, SymbolKind::Parameter(_));
-            let (statement, value) = is_constant.then(|| InitialValues::new(tree, resolved).of_variable(symbol))??;
-            return ConstantScope { statement, depth, ..self }.truth(value);
+            let (statement, value) =
+                is_constant.then(|| InitialValues::new(tree, resolved).variable_value(symbol))??;
+            return ConstantScope { statement, depth, ..self }.evaluate(value);
         }
         let origin = resolved.imported_constant(self.statement, name, self.names)?;
         let view = &self.view.project().read(origin.file).ok()?;
-        let (statement, value) = InitialValues::new(view.tree(), view.names()).of_module(origin.module, origin.name)?;
-        ConstantScope { view, names: &view.tree().names, statement, depth }.truth(value)
+        let (statement, value) =
+            InitialValues::new(view.tree(), view.names()).module_value(origin.module, origin.name)?;
+        ConstantScope { view, names: &view.tree().names, statement, depth }.evaluate(value)
     }
 }

@@ -20,7 +20,7 @@ pub(super) struct SharedWrite<'a, 'n, 'f, 't> {
     pub effects: &'a NestEffects<'n, 'f, 't>,
     pub invariance: &'a Invariance<'n, 'f, 't>,
     /// The index of the construct whose threads or iterations conflict.
-    pub construct: usize,
+    pub construct_index: usize,
     /// All accesses of the construct to the shared variable.
     pub accesses: &'a [&'a CertainAccess<'f>],
     pub write: &'a CertainAccess<'f>,
@@ -41,11 +41,12 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
     /// Returns a reason if all threads store the same values.
     fn reason_from_values(&self) -> Option<ParallelReason> {
         let write = &self.write.data;
-        let mut values = UniformValues::new(self.effects, self.invariance, self.construct);
+        let mut values = UniformValues::new(self.effects, self.invariance, self.construct_index);
         if values.is_uniform(&write.variable) {
             let is_passed = |access: &DataAccess| access.kind == AccessKind::MayWrite && access.is_by_callee;
             let is_array = !write.subscripts.is_empty() && !self.variable().is_pointer;
-            let is_work_array = self.is_local() && self.is_number() && is_array && self.all_accesses().any(is_passed);
+            let is_work_array =
+                self.is_local() && self.is_floating_point() && is_array && self.all_accesses().any(is_passed);
             return Some(if is_work_array { ParallelReason::ClearedWorkArray } else { ParallelReason::SameValue });
         }
         // All threads set a boundary element, clear one column, or run a loop that lacks its DO directive.
@@ -59,7 +60,7 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
         let write = &self.write.data;
         let is_indirect =
             write.is_by_callee || matches!(self.statement(write.statement), StatementKind::InputOutput(_));
-        match self.write.callee {
+        match self.write.callee_write {
             Some(callee) if self.write.is_hidden => first_reason([
                 (!callee.is_unconditional, ParallelReason::ConditionalInCallee),
                 (!callee.is_read, ParallelReason::NeverRead),
@@ -84,19 +85,19 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
 
     fn is_local(&self) -> bool {
         let nest = self.effects.nest;
-        nest.file.accesses.procedures.is_local(nest.id, self.variable()) && !self.variable().is_dummy
+        nest.file.accesses.procedures.is_local(nest.unit_id, self.variable()) && !self.variable().is_dummy
     }
 
     /// Tests whether the variable is real or complex.
-    fn is_number(&self) -> bool {
-        self.variable().type_.is_some_and(|type_| type_.base.is_data() && !type_.is_character())
+    fn is_floating_point(&self) -> bool {
+        self.variable().type_.is_some_and(|type_| type_.base.is_character_or_floating() && !type_.is_character())
     }
 
     /// Tests whether the variable seems to hold a status code or a message.
     fn is_status(&self) -> bool {
         let is_message = self.variable().type_.is_some_and(|type_| type_.is_character())
             && matches!(self.statement(self.write.data.statement), StatementKind::InputOutput(_));
-        !self.is_number() && (self.write.data.subscripts.is_empty() || is_message) && !self.is_used_as_value()
+        !self.is_floating_point() && (self.write.data.subscripts.is_empty() || is_message) && !self.is_used_as_value()
     }
 
     fn may_be_read_later(&self) -> bool {
@@ -108,7 +109,7 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
 
     /// Tests whether all threads or iterations do the same work, because nothing reads a counter of the construct.
     fn is_replicated(&self) -> bool {
-        let (nest, construct) = (self.effects.nest, &self.effects.nest.constructs[self.construct]);
+        let (nest, construct) = (self.effects.nest, &self.effects.nest.constructs[self.construct_index]);
         let mut counters = construct.loops.iter().filter_map(|&id| nest.unit.loops[id].counter.as_ref());
         counters.all(|counter| {
             let mut accesses = nest.accesses_in(&construct.statements).iter();
@@ -117,13 +118,13 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
     }
 
     fn statement(&self, id: StatementId) -> &'t StatementKind {
-        self.effects.nest.file.tree.statements[id].kind.executed()
+        self.effects.nest.file.tree.statements[id].kind.executed_statement()
     }
 
     /// Returns all accesses of the construct to the variable or to its components, including the uncertain ones.
     fn all_accesses(&self) -> impl Iterator<Item = &DataAccess> {
         let (nest, variable) = (self.effects.nest, &self.write.data.variable);
-        let accesses = nest.accesses_in(&nest.constructs[self.construct].statements).iter();
+        let accesses = nest.accesses_in(&nest.constructs[self.construct_index].statements).iter();
         accesses.filter(move |access| {
             access.variable.symbol == variable.symbol && access.variable.components.starts_with(&variable.components)
         })
@@ -146,26 +147,27 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
     }
 
     fn is_needed_later(&self) -> bool {
-        read_after(self.effects, self.construct, self.write.data.variable.symbol).is_some()
+        read_after(self.effects, self.construct_index, self.write.data.variable.symbol).is_some()
     }
 
     /// Tests whether a construct around the write has DEFAULT(NONE), and no clause names the variable.
     fn lacks_required_clause(&self) -> bool {
         let nest = self.effects.nest;
-        let enclosing_constructs = || nest.chain(Some(self.construct)).map(|index| &nest.constructs[index]);
+        let enclosing_constructs = || nest.ancestors(Some(self.construct_index)).map(|index| &nest.constructs[index]);
         let mut defaults =
             enclosing_constructs().filter_map(|construct| construct.clause("default")?.references().next());
         defaults.any(|word| nest.file.directives.names.text(word.parts[0].name.name) == "none")
-            && enclosing_constructs().all(|construct| construct.listed(self.write.data.variable.symbol).is_none())
+            && enclosing_constructs()
+                .all(|construct| construct.listed_sharing(self.write.data.variable.symbol).is_none())
     }
 
     /// Returns the finding, lowered by `reason` if there is one.
     pub(super) fn finding(&self, reason: Option<ParallelReason>) -> AdvisedFinding {
         let (nest, file) = (self.effects.nest, self.effects.nest.file);
-        let construct = &nest.constructs[self.construct];
-        let inner = self.write.callee.filter(|_| self.write.is_hidden).map(|callee| callee.access);
+        let construct = &nest.constructs[self.construct_index];
+        let inner = self.write.callee_write.filter(|_| self.write.is_hidden).map(|callee| callee.access);
         let site = inner.unwrap_or(&self.write.data);
-        let name = file.name(site);
+        let name = file.variable_name(site);
         let writers = if construct.loops.is_empty() { "all threads" } else { "several parallel iterations" };
         let message = if inner.is_none() && self.lacks_required_clause() {
             format!("'{name}' is in no clause, which DEFAULT(NONE) forbids, and {writers} write it")
@@ -181,24 +183,33 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
         if inner.is_some() {
             finding.cite(file.location(self.write.data.span), "called in parallel here");
             if file.resolved.symbol(site.variable.symbol).is_saved {
-                finding.remark(format!("'{name}' has the SAVE attribute or an initial value, so all calls share it"));
+                finding
+                    .add_remark(format!("'{name}' has the SAVE attribute or an initial value, so all calls share it"));
             }
-            finding.help(format!("make '{name}' an ordinary local variable, or THREADPRIVATE"));
+            finding.set_help(format!("make '{name}' an ordinary local variable, or THREADPRIVATE"));
             return finding.into();
         }
-        match nest.chain(Some(self.construct)).find_map(|index| nest.constructs[index].listed(site.variable.symbol)) {
+        match nest
+            .ancestors(Some(self.construct_index))
+            .find_map(|index| nest.constructs[index].listed_sharing(site.variable.symbol))
+        {
             Some(attribute) => finding.cite(file.location(attribute.span), "the iterations share this variable"),
             None => finding.cite(file.location(construct.span), format!("no clause names '{name}'")),
         }
-        finding.help(if construct.loops.is_empty() {
+        finding.set_help(if construct.loops.is_empty() {
             "divide the work with a DO directive, or enclose it in SINGLE"
         } else {
             "give each iteration its own storage, or protect the accesses"
         });
-        let (construct, symbol) = (self.construct, site.variable.symbol);
+        let (construct, symbol) = (self.construct_index, site.variable.symbol);
         AdvisedFinding {
             finding,
-            advice: self.missing_clause().map(|clause| ClauseAdvice { construct, symbol, name, clause }),
+            advice: self.missing_clause().map(|clause| ClauseAdvice {
+                construct_index: construct,
+                symbol,
+                name,
+                clause,
+            }),
         }
     }
 
@@ -213,11 +224,11 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
         }
         let is_temporary = self.accesses[0].is_write() && self.reads().next().is_some();
         let can_keep_last = nest.api == Some(DirectiveApi::OpenMp)
-            && !nest.constructs[self.construct].loops.is_empty()
+            && !nest.constructs[self.construct_index].loops.is_empty()
             && write.subscripts.is_empty();
         // If all threads fill an array, the loop probably lacks its DO directive.
         let is_local = !nest.file.resolved.symbol(write.variable.symbol).is_dummy
-            && (write.subscripts.is_empty() || !nest.constructs[self.construct].loops.is_empty());
+            && (write.subscripts.is_empty() || !nest.constructs[self.construct_index].loops.is_empty());
         match self.is_needed_later() {
             true => (can_keep_last && self.accesses[0].is_write()).then_some(NewClause::LastPrivate),
             false => (is_temporary && is_local).then_some(NewClause::Private),

@@ -28,15 +28,17 @@ const MAX_TASKS: usize = 100;
 pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
     let nest = effects.nest;
     let mut findings = Vec::new();
-    for (count, (index, task)) in nest.understood().filter(|(_, construct)| construct.has(&[Task])).enumerate() {
+    for (count, (index, task)) in
+        nest.analysable_constructs().filter(|(_, construct)| construct.has_any_leaf(&[Task])).enumerate()
+    {
         if limits::exceeds!(count + 1, MAX_TASKS) {
             break;
         }
-        let has_team = match nest.enclosing(task.parent, &[Parallel]) {
+        let has_team = match nest.find_enclosing(task.parent, &[Parallel]) {
             Some(team) => !has_one_thread(nest, team),
-            None => nest.file.tree.units[nest.id].kind != UnitKind::MainProgram,
+            None => nest.file.tree.units[nest.unit_id].kind != UnitKind::MainProgram,
         };
-        let mut outer = nest.chain(task.parent).map(|outer| &nest.constructs[outer]);
+        let mut outer = nest.ancestors(task.parent).map(|outer| &nest.constructs[outer]);
         let has_ordered_parent = outer.any(|outer| outer.clause("depend").or(outer.clause("final")).is_some());
         if has_team && !has_ordered_parent && task.clause("if").is_none() {
             findings.extend(DeferredTask::new(effects, index).and_then(|task| task.first_conflict()));
@@ -49,9 +51,9 @@ pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
 struct DeferredTask<'a, 'n, 'f, 't> {
     effects: &'a NestEffects<'n, 'f, 't>,
     nest: &'n ConstructNest<'f, 't>,
-    index: usize,
+    construct_index: usize,
     /// The statements from the end of the task construct to the first point that may wait for the task.
-    concurrent: Range<StatementId>,
+    concurrent_statements: Range<StatementId>,
     /// The directives of the later tasks that depend on this task, directly or indirectly.
     successors: Vec<DirectiveId>,
     /// The first statement of the enclosing construct in which a single thread creates the task.
@@ -61,15 +63,17 @@ struct DeferredTask<'a, 'n, 'f, 't> {
 impl<'a, 'n, 'f, 't> DeferredTask<'a, 'n, 'f, 't> {
     fn new(effects: &'a NestEffects<'n, 'f, 't>, index: usize) -> Option<Self> {
         let (nest, task) = (effects.nest, &effects.nest.constructs[index]);
-        let unit = &nest.file.tree.units[nest.id];
-        let outer = nest.enclosing(task.parent, &[Taskgroup, Single, Master, Masked, Section, Sections, Do, Parallel]);
+        let unit = &nest.file.tree.units[nest.unit_id];
+        let outer =
+            nest.find_enclosing(task.parent, &[Taskgroup, Single, Master, Masked, Section, Sections, Do, Parallel]);
         let outer = outer
             .map_or(unit.first..unit.contains.unwrap_or(unit.last), |outer| nest.constructs[outer].statements.clone());
         let mut concurrent = task.statements.end..outer.end;
         // A called procedure may have a TASKWAIT directive.
         let first_call = effects.calls_in(&concurrent).iter().find(|call| {
             !call.name.starts_with("omp_")
-                && nest.enclosing(nest.innermost(call.statement), &[Task]) == nest.enclosing(task.parent, &[Task])
+                && nest.find_enclosing(nest.innermost_construct(call.statement), &[Task])
+                    == nest.find_enclosing(task.parent, &[Task])
         });
         concurrent.end = first_call.map_or(concurrent.end, |call| call.statement);
         let mut ordered = vec![task.directive?];
@@ -80,32 +84,40 @@ impl<'a, 'n, 'f, 't> DeferredTask<'a, 'n, 'f, 't> {
                 ordered.push(directive);
                 successors.push(id);
             }
-            let parent = nest.enclosing(task.parent, &[Task]).map(|parent| &nest.constructs[parent]);
+            let parent = nest.find_enclosing(task.parent, &[Task]).map(|parent| &nest.constructs[parent]);
             let is_sibling = parent.is_none_or(|parent| parent.directives.contains(&id));
-            let waits = directive.has(Taskwait) && is_sibling && (is_successor || directive.clause("depend").is_none());
-            if waits || directive.has(Barrier) || is_successor && directive.clause("if").is_some() {
-                concurrent.end = directive.next;
+            let waits =
+                directive.has_leaf(Taskwait) && is_sibling && (is_successor || directive.clause("depend").is_none());
+            if waits || directive.has_leaf(Barrier) || is_successor && directive.clause("if").is_some() {
+                concurrent.end = directive.next_statement;
                 break;
             }
         }
-        Some(DeferredTask { effects, nest, index, concurrent, successors, start: outer.start })
+        Some(DeferredTask {
+            effects,
+            nest,
+            construct_index: index,
+            concurrent_statements: concurrent,
+            successors,
+            start: outer.start,
+        })
     }
 
     fn first_conflict(&self) -> Option<Finding> {
-        let (nest, task) = (self.nest, &self.nest.constructs[self.index]);
-        let outermost = nest.chain(Some(self.index)).last()?;
+        let (nest, task) = (self.nest, &self.nest.constructs[self.construct_index]);
+        let outermost = nest.ancestors(Some(self.construct_index)).last()?;
         let mut finder = ConflictFinder::new(Invariance::new(self.effects, outermost));
-        let task_accesses = self.effects.within(&task.statements).iter();
-        for first in task_accesses
-            .filter(|access| nest.enclosing(nest.innermost(access.data.statement), &[Task]) == Some(self.index))
-        {
+        let task_accesses = self.effects.accesses_in(&task.statements).iter();
+        for first in task_accesses.filter(|access| {
+            nest.find_enclosing(nest.innermost_construct(access.data.statement), &[Task]) == Some(self.construct_index)
+        }) {
             let repeated = Some(first).filter(|first| first.data.subscripts.is_empty() && self.is_repeated());
-            for second in repeated.into_iter().chain(self.effects.within(&self.concurrent)) {
+            for second in repeated.into_iter().chain(self.effects.accesses_in(&self.concurrent_statements)) {
                 if !self.may_conflict(first, second) {
                     continue;
                 }
                 let pair = [first, second].map(|access| ParallelAccess { access: &access.data, loops: &[] });
-                let common = nest.unit.common_loop(first.data.innermost, second.data.innermost);
+                let common = nest.unit.common_loop(first.data.innermost_loop, second.data.innermost_loop);
                 let start = common.map_or(self.start, |id| nest.unit.loops[id].header + 1);
                 let Some(conflict) = finder.find(pair, start, Concurrency::Any) else { continue };
                 let mut finding = unordered_finding(
@@ -116,7 +128,7 @@ impl<'a, 'n, 'f, 't> DeferredTask<'a, 'n, 'f, 't> {
                     &conflict.iterations,
                 );
                 finding.cite(nest.file.location(task.span), "nothing waits for this task");
-                finding.help("add a TASKWAIT directive, or order the tasks with DEPEND clauses");
+                finding.set_help("add a TASKWAIT directive, or order the tasks with DEPEND clauses");
                 return Some(finding);
             }
         }
@@ -125,15 +137,15 @@ impl<'a, 'n, 'f, 't> DeferredTask<'a, 'n, 'f, 't> {
 
     /// Tests whether a loop creates several instances of the task that may run at the same time.
     fn is_repeated(&self) -> bool {
-        let (nest, task) = (self.nest, &self.nest.constructs[self.index]);
-        let enclosing_loop = nest.unit.points(task.statements.start).first().and_then(|point| point.innermost);
+        let (nest, task) = (self.nest, &self.nest.constructs[self.construct_index]);
+        let enclosing_loop = nest.unit.points(task.statements.start).first().and_then(|point| point.innermost_loop);
         enclosing_loop.map(|id| &nest.unit.loops[id]).is_some_and(|enclosing_loop| {
             let statements = enclosing_loop.header + 1..enclosing_loop.last;
             enclosing_loop.header >= self.start
-                && self.concurrent.end > enclosing_loop.last.min(self.concurrent.start)
+                && self.concurrent_statements.end > enclosing_loop.last.min(self.concurrent_statements.start)
                 && nest
                     .directives_in(&statements)
-                    .all(|(_, directive)| directive.has(Task) && directive.clause("depend").is_none())
+                    .all(|(_, directive)| directive.has_leaf(Task) && directive.clause("depend").is_none())
                 && self.effects.calls_in(&statements).iter().all(|call| task.statements.contains(&call.statement))
         })
     }
@@ -145,13 +157,14 @@ impl<'a, 'n, 'f, 't> DeferredTask<'a, 'n, 'f, 't> {
             return false;
         }
         let is_separate = |access: &CertainAccess<'_>, other_access: &CertainAccess<'_>| {
-            let constructs = nest.chain(nest.innermost(access.data.statement));
+            let constructs = nest.ancestors(nest.innermost_construct(access.data.statement));
             let mut own_constructs = constructs.take_while(|&index| {
-                index >= self.index || !nest.constructs[index].statements.contains(&other_access.data.statement)
+                index >= self.construct_index
+                    || !nest.constructs[index].statements.contains(&other_access.data.statement)
             });
             own_constructs.any(|index| {
                 let construct = &nest.constructs[index];
-                !construct.is_understood
+                !construct.is_analysable
                     || nest.privatises(index, symbol)
                     || self.successors.contains(&construct.directives.start)
             })
@@ -160,7 +173,7 @@ impl<'a, 'n, 'f, 't> DeferredTask<'a, 'n, 'f, 't> {
         !(is_separate(first, second)
             || is_separate(second, first)
             || is_protected(first) && is_protected(second)
-            || nest.file.threadprivate.may_apply(symbol))
+            || nest.file.threadprivate.may_be_threadprivate(symbol))
     }
 }
 

@@ -30,19 +30,21 @@ use super::shared_write::SharedWrite;
 pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
     let nest = effects.nest;
     let mut findings = Vec::new();
-    for (index, construct) in nest.understood().filter(|_| nest.api == Some(DirectiveApi::OpenMp)) {
-        let is_team =
-            construct.has(&[Parallel, Teams]) && !construct.has(&[Do, Loop, Distribute, Workshare, Master, Masked]);
+    for (index, construct) in nest.analysable_constructs().filter(|_| nest.api == Some(DirectiveApi::OpenMp)) {
+        let is_team = construct.has_any_leaf(&[Parallel, Teams])
+            && !construct.has_any_leaf(&[Do, Loop, Distribute, Workshare, Master, Masked]);
         if !is_team || has_one_thread(nest, index) {
             continue;
         }
         let finder = ConflictFinder::new(Invariance::new(effects, index));
-        let mut team = ThreadTeam { effects, nest, index, barriers: Vec::new(), finder };
+        let mut team = ThreadTeam { effects, nest, construct_index: index, barriers: Vec::new(), finder };
         team.barriers = team.find_barriers();
         let is_shared = |access: &DataAccess| nest.is_shared(access.variable.symbol, access.statement, index);
         for accesses in effects.written_variables(&construct.statements, &is_shared) {
             let finding = team.worst_conflict(&accesses);
-            findings.extend(finding.filter(|_| !nest.file.threadprivate.may_apply(accesses[0].data.variable.symbol)));
+            findings.extend(
+                finding.filter(|_| !nest.file.threadprivate.may_be_threadprivate(accesses[0].data.variable.symbol)),
+            );
         }
     }
     with_replacements(effects, findings)
@@ -51,8 +53,9 @@ pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
 /// Tests whether a construct starts several teams, between which CRITICAL and locks do not work.
 pub(super) fn has_several_teams(nest: &ConstructNest<'_, '_>, index: usize) -> bool {
     let construct = &nest.constructs[index];
-    let count = construct.clause("num_teams").and_then(|clause| nest.file.constant(construct.statements.start, clause));
-    construct.has(&[Teams]) && count != Some(1)
+    let count =
+        construct.clause("num_teams").and_then(|clause| nest.file.clause_constant(construct.statements.start, clause));
+    construct.has_any_leaf(&[Teams]) && count != Some(1)
 }
 
 /// The threads that execute a statement.
@@ -63,13 +66,13 @@ enum Executor {
     /// Only the primary thread executes the statement.
     Primary,
     /// The worksharing construct or section with this index distributes the executions among the threads.
-    Assigned(usize),
+    Distributed(usize),
 }
 
 struct ThreadTeam<'a, 'n, 'f, 't> {
     effects: &'a NestEffects<'n, 'f, 't>,
     nest: &'n ConstructNest<'f, 't>,
-    index: usize,
+    construct_index: usize,
     /// The statements before which the threads may wait for each other.
     barriers: Vec<StatementId>,
     finder: ConflictFinder<'n, 'f, 't>,
@@ -77,45 +80,48 @@ struct ThreadTeam<'a, 'n, 'f, 't> {
 
 impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
     fn statements(&self) -> &'n Range<StatementId> {
-        &self.nest.constructs[self.index].statements
+        &self.nest.constructs[self.construct_index].statements
     }
 
     fn executor(&self, statement: StatementId) -> Executor {
         let mut executor = Executor::All;
-        for index in self.nest.inside(statement, self.index).chain([self.index]) {
+        for index in self.nest.nested_constructs(statement, self.construct_index).chain([self.construct_index]) {
             let construct = &self.nest.constructs[index];
-            let is_in_section =
-                matches!(executor, Executor::Assigned(inner) if self.nest.constructs[inner].has(&[Section]));
-            if index != self.index && construct.has(&[Parallel]) && !construct.has(&[Distribute]) {
-                executor = Executor::All;
-            } else if construct.has(&[Master, Masked]) {
-                executor = Executor::Primary;
-            } else if construct.has(&[Do, Loop, Distribute, Single, Section, Workshare])
-                || construct.has(&[Sections]) && !is_in_section
+            let is_in_section = matches!(executor, Executor::Distributed(inner) if self.nest.constructs[inner].has_any_leaf(&[Section]));
+            if index != self.construct_index
+                && construct.has_any_leaf(&[Parallel])
+                && !construct.has_any_leaf(&[Distribute])
             {
-                executor = Executor::Assigned(index);
+                executor = Executor::All;
+            } else if construct.has_any_leaf(&[Master, Masked]) {
+                executor = Executor::Primary;
+            } else if construct.has_any_leaf(&[Do, Loop, Distribute, Single, Section, Workshare])
+                || construct.has_any_leaf(&[Sections]) && !is_in_section
+            {
+                executor = Executor::Distributed(index);
             }
         }
         executor
     }
 
     /// Returns the constructs of the team that end with a barrier unless they have NOWAIT.
-    fn worksharing(&self) -> impl Iterator<Item = &'n ParallelConstruct<'f>> + use<'n, 'f, '_> {
-        let inner = self.nest.constructs[self.index + 1..].iter();
+    fn worksharing_constructs(&self) -> impl Iterator<Item = &'n ParallelConstruct<'f>> + use<'n, 'f, '_> {
+        let inner = self.nest.constructs[self.construct_index + 1..].iter();
         let inner = inner.take_while(|construct| self.statements().contains(&construct.statements.start));
         inner.filter(|construct| {
-            construct.has(&[Do, Loop, Single, Sections, Workshare, OtherBlock("scope")]) && !construct.has(&[Parallel])
+            construct.has_any_leaf(&[Do, Loop, Single, Sections, Workshare, OtherBlock("scope")])
+                && !construct.has_any_leaf(&[Parallel])
         })
     }
 
     fn find_barriers(&self) -> Vec<StatementId> {
-        let waiting = self.worksharing().filter(|construct| construct.clause("nowait").is_none());
+        let waiting = self.worksharing_constructs().filter(|construct| construct.clause("nowait").is_none());
         let mut barriers: Vec<StatementId> = waiting.map(|construct| construct.statements.end).collect();
         let directives = self.nest.directives_in(self.statements()).map(|(_, directive)| directive);
         barriers.extend(
             directives
-                .filter(|directive| directive.has(Barrier) || directive.has(Flush))
-                .map(|directive| directive.next),
+                .filter(|directive| directive.has_leaf(Barrier) || directive.has_leaf(Flush))
+                .map(|directive| directive.next_statement),
         );
         for call in self.effects.calls_in(self.statements()) {
             if !call.name.starts_with("omp_") && self.executor(call.statement) == Executor::All {
@@ -126,7 +132,11 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
     }
 
     fn is_protected(&self, access: &CertainAccess<'_>) -> bool {
-        self.effects.is_protected(access.data.statement, self.index, has_several_teams(self.nest, self.index))
+        self.effects.is_protected(
+            access.data.statement,
+            self.construct_index,
+            has_several_teams(self.nest, self.construct_index),
+        )
     }
 
     /// Returns the most certain conflict among the accesses to one variable.
@@ -153,13 +163,19 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
             let pair = [ParallelAccess { access: &write.data, loops: &[] }; 2];
             let conflict = self.finder.find(pair, self.statements().start, Concurrency::Any);
             // A procedure in another file may divide the work among the threads itself.
-            let is_visible = !write.data.is_by_callee || write.callee.is_some();
+            let is_visible = !write.data.is_by_callee || write.callee_write.is_some();
             let Some(conflict) = conflict.filter(|conflict| is_visible && !conflict.is_data_dependent) else {
                 continue;
             };
             let (effects, invariance) = (self.effects, &self.finder.invariance);
-            let shared =
-                SharedWrite { effects, invariance, construct: self.index, accesses, write, conflict: &conflict };
+            let shared = SharedWrite {
+                effects,
+                invariance,
+                construct_index: self.construct_index,
+                accesses,
+                write,
+                conflict: &conflict,
+            };
             let reason = shared.reason();
             if worst
                 .as_ref()
@@ -207,13 +223,13 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
             return None;
         }
         let constructs = executors.map(|executor| match executor {
-            Executor::Assigned(index) => Some(&self.nest.constructs[index]),
+            Executor::Distributed(index) => Some(&self.nest.constructs[index]),
             Executor::All | Executor::Primary => None,
         });
         let concurrency = match constructs {
             [Some(first_construct), Some(second_construct)]
-                if first_construct.has(&[Workshare])
-                    && second_construct.has(&[Workshare])
+                if first_construct.has_any_leaf(&[Workshare])
+                    && second_construct.has_any_leaf(&[Workshare])
                     && !first.data.subscripts.is_empty() =>
             {
                 return None;
@@ -230,7 +246,7 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
             ParallelAccess { access: &first.data, loops: loops[0] },
             ParallelAccess { access: &second.data, loops: loops[1] },
         ];
-        let common = self.nest.unit.common_loop(first.data.innermost, second.data.innermost);
+        let common = self.nest.unit.common_loop(first.data.innermost_loop, second.data.innermost_loop);
         let start = common.map_or(self.statements().start, |id| self.nest.unit.loops[id].header + 1);
         let conflict = self.finder.find(pair, start.max(self.statements().start), concurrency)?;
         // The guard may select one thread by its number.
@@ -273,23 +289,26 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
         let file = self.nest.file;
         let mut finding = unordered_finding(self.nest, reason, [first, second], "another thread", &conflict.iterations);
         let between = first.data.statement + 1..second.data.statement + 1;
-        let ending_constructs = self.worksharing().filter(|construct| between.contains(&construct.statements.end));
-        let in_section =
-            |access: &CertainAccess<'_>| self.nest.enclosing(self.nest.innermost(access.data.statement), &[Sections]);
-        let directives = ending_constructs.flat_map(|construct| construct.directive.into_iter().chain(construct.end));
+        let ending_constructs =
+            self.worksharing_constructs().filter(|construct| between.contains(&construct.statements.end));
+        let in_section = |access: &CertainAccess<'_>| {
+            self.nest.find_enclosing(self.nest.innermost_construct(access.data.statement), &[Sections])
+        };
+        let directives =
+            ending_constructs.flat_map(|construct| construct.directive.into_iter().chain(construct.end_directive));
         match directives.filter_map(|directive| Some((directive, directive.clause("nowait")?))).last() {
             Some((directive, nowait)) => {
                 finding.cite(file.location(nowait.span), "the threads do not wait here");
-                finding.help("remove NOWAIT");
+                finding.set_help("remove NOWAIT");
                 suggest_removal(file, &mut finding, directive, nowait);
             }
             None if in_section(first).is_some() && in_section(first) == in_section(second) => {
-                finding.help("put both statements into one section, or protect them");
+                finding.set_help("put both statements into one section, or protect them");
             }
-            None if self.nest.constructs[self.index].has(&[Teams]) => {
-                finding.help("start a new TEAMS construct between the two statements")
+            None if self.nest.constructs[self.construct_index].has_any_leaf(&[Teams]) => {
+                finding.set_help("start a new TEAMS construct between the two statements")
             }
-            None => finding.help("add a BARRIER directive between the two statements"),
+            None => finding.set_help("add a BARRIER directive between the two statements"),
         }
         finding
     }
@@ -306,7 +325,7 @@ pub(super) fn unordered_finding(
 ) -> Finding {
     let file = nest.file;
     let participle = |access: &CertainAccess<'_>| if access.is_write() { "written" } else { "read" };
-    let (name, verb) = (file.name(&second.data), if first.is_write() { "write" } else { "read" });
+    let (name, verb) = (file.variable_name(&second.data), if first.is_write() { "write" } else { "read" });
     let message = format!("'{name}' is {} while {actor} may still {verb} it", participle(second));
     let label = |access, iteration: &str| match iteration {
         "" => format!("{} here", participle(access)),

@@ -16,18 +16,18 @@ type ThreadprivateNames = Option<FxHashSet<String>>;
 /// Answers whether a variable may be THREADPRIVATE. The file of a module is read when it is first needed.
 pub(super) struct Threadprivate<'t> {
     view: &'t FileView<'t>,
-    own: ThreadprivateNames,
+    own_names: ThreadprivateNames,
     other_files: RefCell<FxHashMap<PathBuf, ThreadprivateNames>>,
 }
 
 impl<'t> Threadprivate<'t> {
     /// Collects the THREADPRIVATE directives of a file.
     pub(super) fn new(view: &'t FileView<'t>, directives: &Directives) -> Self {
-        Threadprivate { view, own: declared_names(view.tree(), directives), other_files: RefCell::default() }
+        Threadprivate { view, own_names: declared_names(view.tree(), directives), other_files: RefCell::default() }
     }
 
     /// Tests whether each thread may have a copy of a variable.
-    pub(super) fn may_apply(&self, id: SymbolId) -> bool {
+    pub(super) fn may_be_threadprivate(&self, id: SymbolId) -> bool {
         let (tree, resolved) = (self.view.tree(), self.view.names());
         let symbol = resolved.symbol(id);
         let may_contain =
@@ -42,18 +42,18 @@ impl<'t> Threadprivate<'t> {
             Some(origin) => {
                 let mut files = self.other_files.borrow_mut();
                 may_contain(
-                    files.entry(origin.file.to_path_buf()).or_insert_with(|| self.read(origin.file)),
+                    files.entry(origin.file.to_path_buf()).or_insert_with(|| self.read_names(origin.file)),
                     origin.name,
                 )
             }
             None => {
                 let original = resolved.origin(tree, id).map(|origin| origin.name);
-                may_contain(&self.own, original.unwrap_or(tree.names.text(symbol.name)))
+                may_contain(&self.own_names, original.unwrap_or(tree.names.text(symbol.name)))
             }
         }
     }
 
-    fn read(&self, path: &Path) -> ThreadprivateNames {
+    fn read_names(&self, path: &Path) -> ThreadprivateNames {
         let view = self.view.project().read(path).ok()?;
         let text = view.bytes().to_ascii_lowercase();
         let has_word = |word: &str| memchr::memmem::find(&text, word.as_bytes()).is_some();
@@ -66,13 +66,13 @@ impl<'t> Threadprivate<'t> {
 
 fn declared_names(tree: &Tree, directives: &Directives) -> ThreadprivateNames {
     let mut words: Vec<String> = Vec::new();
-    for directive in directives.all.iter().filter(|directive| directive.has(DirectiveLeaf::Threadprivate)) {
+    for directive in directives.all.iter().filter(|directive| directive.has_leaf(DirectiveLeaf::Threadprivate)) {
         let clause = directive.clauses.first()?;
-        let names = clause.references().map(|reference| &reference.parts[0].name).chain(&clause.blocks);
+        let names = clause.references().map(|reference| &reference.parts[0].name).chain(&clause.common_blocks);
         words.extend(names.map(|name| directives.names.text(name.name).to_owned()));
     }
     // The directive is often in a branch for `_OPENMP`, or has continuation lines in other branches.
-    for &span in &tree.source.inactive {
+    for &span in &tree.source.inactive_spans {
         let text = tree.source.texts.bytes(span).to_ascii_lowercase();
         if memchr::memmem::find(&text, b"threadprivate").is_some() {
             let in_branch = camfort_source::words(&text);

@@ -20,7 +20,7 @@ const MAX_TRACED: usize = 64;
 pub(super) struct UniformValues<'a, 'n, 'f, 't> {
     effects: &'a NestEffects<'n, 'f, 't>,
     invariance: &'a Invariance<'n, 'f, 't>,
-    construct: usize,
+    construct_index: usize,
     /// The variables traced so far, and whether each is *uniform*: all threads store the same value in it. A variable
     /// counts as non-uniform while it is being traced.
     traced: Vec<(ArrayKey, bool)>,
@@ -33,11 +33,11 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
         invariance: &'a Invariance<'n, 'f, 't>,
         construct: usize,
     ) -> Self {
-        UniformValues { effects, invariance, construct, traced: Vec::new() }
+        UniformValues { effects, invariance, construct_index: construct, traced: Vec::new() }
     }
 
     fn statements(&self) -> &'n Range<StatementId> {
-        &self.effects.nest.constructs[self.construct].statements
+        &self.effects.nest.constructs[self.construct_index].statements
     }
 
     /// Tests whether all writes to the same element of a variable store the same value, computed only from values that
@@ -52,8 +52,9 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
         let position = self.traced.len();
         self.traced.push((variable.clone(), false));
         let writes = self.writes(variable);
-        let is_uniform =
-            !writes.is_empty() && self.agree(&writes) && writes.iter().all(|write| self.has_uniform_operands(write));
+        let is_uniform = !writes.is_empty()
+            && self.are_consistent(&writes)
+            && writes.iter().all(|write| self.has_uniform_operands(write));
         self.traced[position].1 = is_uniform;
         is_uniform
     }
@@ -64,7 +65,8 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
     pub(super) fn is_uniform_store(&mut self, write: &CertainAccess<'_>, is_replicated: bool) -> bool {
         let mut rivals = self.writes(&write.data.variable);
         rivals.retain(|rival| rival.data.subscripts == write.data.subscripts);
-        self.agree(&rivals) && (is_replicated && self.is_repeated_fill(&write.data) || self.has_uniform_operands(write))
+        self.are_consistent(&rivals)
+            && (is_replicated && self.is_repeated_fill(&write.data) || self.has_uniform_operands(write))
     }
 
     /// Tests whether a write fills an array in a loop that every thread runs with the same inputs. A race on one of
@@ -80,21 +82,21 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
         let mut calls = self.effects.calls_in(&(self.statements().start..id + 1)).iter();
         write.subscripts.iter().any(has_counter)
             && !write.is_by_callee
-            && !nest.unit.within(id..=id).iter().any(is_update)
+            && !nest.unit.accesses_in(id..=id).iter().any(is_update)
             && !calls.any(|call| matches!(call.name, "omp_get_thread_num" | "omp_get_team_num"))
     }
 
     fn writes(&self, variable: &ArrayKey) -> Vec<&'a CertainAccess<'f>> {
-        let accesses = self.effects.within(self.statements()).iter();
+        let accesses = self.effects.accesses_in(self.statements()).iter();
         accesses.filter(|access| access.is_write() && access.data.variable == *variable).take(MAX_ACCESSES).collect()
     }
 
     /// Tests whether any two writes to the same target either assign the same expression or have mutually exclusive
     /// guards.
-    fn agree(&self, writes: &[&CertainAccess<'_>]) -> bool {
+    fn are_consistent(&self, writes: &[&CertainAccess<'_>]) -> bool {
         let file = self.effects.nest.file;
         let describe = |write: &&CertainAccess<'_>| {
-            let value = match file.tree.statements[write.data.statement].kind.executed() {
+            let value = match file.tree.statements[write.data.statement].kind.executed_statement() {
                 StatementKind::Assignment { value, .. } | StatementKind::PointerAssignment { value, .. } => {
                     expression_text(value, &file.tree.names, Style::Fortran)
                 }
@@ -114,27 +116,32 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other statement may differ between threads")]
     fn has_uniform_operands(&mut self, write: &CertainAccess<'_>) -> bool {
         let (nest, id) = (self.effects.nest, write.data.statement);
-        if let Some(callee) = write.callee.filter(|_| write.is_hidden) {
+        if let Some(callee) = write.callee_write.filter(|_| write.is_hidden) {
             return callee.is_from_static_data;
         }
-        let is_in_operands = |access: &&DataAccess| match nest.file.tree.statements[id].kind.executed() {
+        let is_in_operands = |access: &&DataAccess| match nest.file.tree.statements[id].kind.executed_statement() {
             StatementKind::Assignment { value, .. } => value.span.encloses(access.span),
             // The address of a variable does not depend on its value, unless the variable is private.
             StatementKind::PointerAssignment { value, .. } => {
-                let is_shared = || nest.is_shared(access.variable.symbol, id, self.construct);
+                let is_shared = || nest.is_shared(access.variable.symbol, id, self.construct_index);
                 value.span.encloses(access.span) && !(value.span == access.span && is_shared())
             }
             _ => true,
         };
         let mut calls = self.effects.calls_in(&(id..id + 1)).iter();
-        let is_function_of_operands = match nest.file.tree.statements[id].kind.executed() {
+        let is_function_of_operands = match nest.file.tree.statements[id].kind.executed_statement() {
             StatementKind::Assignment { .. } | StatementKind::PointerAssignment { .. } => calls
                 .all(|call| matches!(call.name, "omp_get_num_threads" | "omp_get_max_threads" | "omp_get_num_teams")),
             StatementKind::Call { .. } => write.data.is_by_callee && write.data.subscripts.is_empty(),
             _ => false,
         };
-        let operands: Vec<&DataAccess> =
-            nest.unit.within(id..=id).iter().filter(|access| access.kind.may_read()).filter(is_in_operands).collect();
+        let operands: Vec<&DataAccess> = nest
+            .unit
+            .accesses_in(id..=id)
+            .iter()
+            .filter(|access| access.kind.may_read())
+            .filter(is_in_operands)
+            .collect();
         // A call without inputs, or one that only may read its output, gets its result from elsewhere.
         let is_output = |operand: &DataAccess| {
             write.data.is_by_callee && operand.kind == AccessKind::MayRead && operand.span == write.data.span
@@ -142,7 +149,7 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
         is_function_of_operands
             && !(write.data.is_by_callee
                 && (operands.iter().all(|operand| is_output(operand))
-                    || write.callee.is_some_and(|callee| callee.is_read)))
+                    || write.callee_write.is_some_and(|callee| callee.is_read)))
             && operands.iter().all(|operand| is_output(operand) || self.is_uniform_operand(operand, &write.data))
     }
 
@@ -150,7 +157,8 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
     /// element then see the same value of the operand.
     fn selects_element(&self, operand: &DataAccess, write: &DataAccess) -> bool {
         let file = self.effects.nest.file;
-        let StatementKind::Assignment { target, .. } = file.tree.statements[write.statement].kind.executed() else {
+        let StatementKind::Assignment { target, .. } = file.tree.statements[write.statement].kind.executed_statement()
+        else {
             return false;
         };
         let mut subscripts = target.arguments().filter_map(|subscript| as_name(subscript.expression()?));
@@ -160,13 +168,13 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
 
     fn is_uniform_operand(&mut self, operand: &DataAccess, write: &DataAccess) -> bool {
         let (nest, symbol) = (self.effects.nest, operand.variable.symbol);
-        let construct = &nest.constructs[self.construct];
+        let construct = &nest.constructs[self.construct_index];
         if self.selects_element(operand, write) {
             return true;
         }
         if construct.is_counter(symbol) {
             // The counter of an inner loop selects the element that gets the value. A pointer has only one target.
-            let kind = nest.file.tree.statements[write.statement].kind.executed();
+            let kind = nest.file.tree.statements[write.statement].kind.executed_statement();
             let has_elements = !write.subscripts.is_empty() && !matches!(kind, StatementKind::PointerAssignment { .. });
             let mut parallel = construct.loops.iter().filter_map(|&id| nest.unit.loops[id].counter.as_ref());
             return has_elements && parallel.all(|counter| counter.symbol != symbol);

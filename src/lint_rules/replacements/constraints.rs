@@ -1,7 +1,7 @@
 //! The constraints of the standard that a statement may violate when one of its names or subscripts changes.
 
 use camfort_project::workspace::FileView;
-use camfort_semantics::flow::canonical;
+use camfort_semantics::flow::canonical_symbol;
 use camfort_semantics::names::{InterfaceDummy, PartClass, Resolved, Symbol, SymbolKind, SymbolType};
 use camfort_syntax::forms::as_reference;
 use camfort_syntax::visit::{Access, walk_references};
@@ -28,7 +28,7 @@ impl<'v> ResolvedStatement<'v> {
     pub(super) fn new_violation(&self, original: &ResolvedStatement<'_>) -> Option<String> {
         let original_violations = original.violations();
         let violation = self.violations().into_iter().find(|violation| !original_violations.contains(violation));
-        violation.or_else(|| self.changed_specification(original))
+        violation.or_else(|| self.specification_violation(original))
     }
 
     fn kind(&self) -> &'v StatementKind {
@@ -47,14 +47,14 @@ impl<'v> ResolvedStatement<'v> {
 
     fn symbol(&self, reference: &Reference) -> Option<&'v Symbol> {
         let symbol = self.resolved.symbol_at(self.id, reference.parts[0].name.name)?;
-        Some(self.resolved.symbol(canonical(self.resolved, symbol)))
+        Some(self.resolved.symbol(canonical_symbol(self.resolved, symbol)))
     }
 
     #[expect(clippy::wildcard_enum_match_arm, reason = "only these statements constrain their operands further")]
     fn violations(&self) -> Vec<String> {
         let mut violations = Vec::new();
         let rank = |expression| self.resolved.rank(self.tree, self.id, expression);
-        match self.kind().executed() {
+        match self.kind().executed_statement() {
             StatementKind::Unparsed(_) => violations.push("it would not parse".to_owned()),
             StatementKind::Assignment { target, value } => {
                 let target_expression =
@@ -66,24 +66,24 @@ impl<'v> ResolvedStatement<'v> {
             }
             StatementKind::PointerAssignment { value, .. } => {
                 let target = as_reference(value)
-                    .filter(|target| !self.has(target, |symbol| symbol.is_target || symbol.is_pointer));
+                    .filter(|target| !self.has_attribute(target, |symbol| symbol.is_target || symbol.is_pointer));
                 violations.extend(target.map(|target| format!("'{}' is not a TARGET", self.name(target))));
             }
             _ => {}
         }
         for (reference, access) in self.references() {
-            let faults = [self.fault_of_use(reference, access), self.fault_of_arguments(reference)];
+            let faults = [self.use_violation(reference, access), self.argument_violation(reference)];
             violations.extend(faults.into_iter().flatten());
         }
         violations
     }
 
     /// Tests an attribute of a variable. The attributes of components are not examined.
-    fn has(&self, reference: &Reference, test: impl Fn(&Symbol) -> bool) -> bool {
+    fn has_attribute(&self, reference: &Reference, test: impl Fn(&Symbol) -> bool) -> bool {
         reference.parts.len() > 1 || self.symbol(reference).is_some_and(test)
     }
 
-    fn fault_of_use(&self, reference: &Reference, access: Access) -> Option<String> {
+    fn use_violation(&self, reference: &Reference, access: Access) -> Option<String> {
         let classes = self.resolved.classify(self.tree, self.id, reference);
         let has_wrong_rank = reference.parts.iter().zip(&classes).any(|(part, class)| {
             matches!((class, part.lists.first()), (PartClass::Array { rank }, Some(list))
@@ -91,13 +91,13 @@ impl<'v> ResolvedStatement<'v> {
         });
         let has_attribute = match access {
             Access::Allocated | Access::Deallocated => {
-                self.has(reference, |symbol| symbol.is_allocatable || symbol.is_pointer)
+                self.has_attribute(reference, |symbol| symbol.is_allocatable || symbol.is_pointer)
             }
-            Access::PointerAssigned | Access::Nullified => self.has(reference, |symbol| symbol.is_pointer),
+            Access::PointerAssigned | Access::Nullified => self.has_attribute(reference, |symbol| symbol.is_pointer),
             _ => true,
         };
         let is_defined =
-            access.is_of_variable() && !matches!(access, Access::Index | Access::Initialized | Access::Equivalenced);
+            access.requires_variable() && !matches!(access, Access::Index | Access::Initialized | Access::Equivalenced);
         let fault = if self.resolved.is_undeclared(self.id, reference.parts[0].name.name, &self.tree.names)
             && classes.first() != Some(&PartClass::Intrinsic)
         {
@@ -119,7 +119,8 @@ impl<'v> ResolvedStatement<'v> {
         let Some(symbol) = self.symbol(reference) else { return false };
         let is_target_of_pointer = matches!(access, Access::Assigned | Access::Input | Access::Argument)
             && (symbol.is_pointer || self.resolved.has_pointer_component(self.tree, self.id, reference));
-        let is_read_only = symbol.intent == Some(Intent::In) || symbol.is_protected && symbol.declared.is_none();
+        let is_read_only =
+            symbol.intent == Some(Intent::In) || symbol.is_protected && symbol.declaration_span.is_none();
         let is_variable = match symbol.kind {
             SymbolKind::Variable => true,
             SymbolKind::AssociateName { statement, index, .. } => {
@@ -163,7 +164,7 @@ impl<'v> ResolvedStatement<'v> {
     }
 
     /// Describes an actual argument that does not suit its dummy argument.
-    fn fault_of_arguments(&self, call: &Reference) -> Option<String> {
+    fn argument_violation(&self, call: &Reference) -> Option<String> {
         let (names, symbol) = (&self.tree.names, self.symbol(call).filter(|_| call.parts.len() == 1));
         let bound = self.resolved.binding_of(self.tree, self.id, call);
         let is_intrinsic = symbol.is_some_and(|symbol| matches!(symbol.kind, SymbolKind::Intrinsic));
@@ -173,14 +174,16 @@ impl<'v> ResolvedStatement<'v> {
             let value = argument.expression()?;
             let is_suitable = if let Some(interface) = interface {
                 let dummy = interface.dummy_for(argument, position, names)?;
-                self.suits(value, dummy, interface.is_elemental)
+                self.suits_dummy(value, dummy, interface.is_elemental)
             } else if is_intrinsic {
                 let (row, actual) = (intrinsics::procedure(self.name(call))?, as_reference(value)?);
-                let dummy = argument.dummy(position, row.arguments.iter().map(|dummy| dummy.name), names)?;
+                let dummy = argument.dummy_index(position, row.arguments.iter().map(|dummy| dummy.name), names)?;
                 match (row.name, dummy) {
-                    ("present", 0) => self.has(actual, |symbol| symbol.is_optional),
-                    ("allocated", 0) | ("move_alloc", 0 | 1) => self.has(actual, |symbol| symbol.is_allocatable),
-                    ("associated", 0) => self.has(actual, |symbol| symbol.is_pointer),
+                    ("present", 0) => self.has_attribute(actual, |symbol| symbol.is_optional),
+                    ("allocated", 0) | ("move_alloc", 0 | 1) => {
+                        self.has_attribute(actual, |symbol| symbol.is_allocatable)
+                    }
+                    ("associated", 0) => self.has_attribute(actual, |symbol| symbol.is_pointer),
                     _ => row.arguments.get(dummy)?.intent == Intent::In || self.is_definable(actual, Access::Argument),
                 }
             } else {
@@ -193,8 +196,8 @@ impl<'v> ResolvedStatement<'v> {
         })
     }
 
-    fn suits(&self, value: &Expression, dummy: &InterfaceDummy, is_elemental: bool) -> bool {
-        let (actual, properties) = (as_reference(value), dummy.properties);
+    fn suits_dummy(&self, value: &Expression, dummy: &InterfaceDummy, is_elemental: bool) -> bool {
+        let (actual, properties) = (as_reference(value), dummy.attributes);
         let type_ = actual.and_then(|actual| self.resolved.type_of(self.tree, self.id, actual));
         let class = |type_: SymbolType| Some((type_.is_integer(), type_.is_real(), type_.bytes()?));
         let rank = self.resolved.rank(self.tree, self.id, value);
@@ -207,7 +210,7 @@ impl<'v> ResolvedStatement<'v> {
             }
         });
         let is_defined = matches!(properties.intent, Some(Intent::Out | Intent::InOut));
-        let has_attribute = |test: fn(&Symbol) -> bool| actual.is_some_and(|actual| self.has(actual, test));
+        let has_attribute = |test: fn(&Symbol) -> bool| actual.is_some_and(|actual| self.has_attribute(actual, test));
         type_.zip(dummy.type_).is_none_or(|(actual, dummy)| class(actual) == class(dummy))
             && has_rank
             && (!is_defined || actual.is_some_and(|actual| self.is_definable(actual, Access::Argument)))
@@ -217,7 +220,7 @@ impl<'v> ResolvedStatement<'v> {
 
     /// Describes a new name in a declaration that may not be valid in a specification expression (10.1.11). The name
     /// must be declared earlier, and may be a variable only if it takes the place of one.
-    fn changed_specification(&self, original: &ResolvedStatement<'_>) -> Option<String> {
+    fn specification_violation(&self, original: &ResolvedStatement<'_>) -> Option<String> {
         if !matches!(self.kind(), declarative!()) {
             return None;
         }
@@ -234,9 +237,9 @@ impl<'v> ResolvedStatement<'v> {
                 || symbol.scope != own_scope
                 || symbol.use_associated
                 || symbol.in_common;
-            let is_later = symbol.declared.is_some_and(|declared| {
+            let is_later = symbol.declaration_span.is_some_and(|declared| {
                 !symbol.is_dummy
-                    && self.tree.source.texts.in_root(declared)
+                    && self.tree.source.texts.is_in_root(declared)
                     && declared.start > reference.parts[0].name.span.start
             });
             let is_new = !old_names.contains(&name);

@@ -26,7 +26,7 @@ const MAX_PER_STATEMENT: usize = 8;
 
 /// A replacement within a statement, with the index of its finding.
 struct StatementEdit {
-    finding: usize,
+    finding_index: usize,
     statement: StatementId,
     line: LineChange,
 }
@@ -54,18 +54,18 @@ pub fn withhold_unsafe(view: &FileView<'_>, findings: &mut [Finding]) {
                 continue;
             }
             batches.resize_with(batches.len().max(batch + 1), BTreeMap::new);
-            batches[batch].insert(key, StatementEdit { finding: index, statement, line });
+            batches[batch].insert(key, StatementEdit { finding_index: index, statement, line });
         }
     }
     for batch in batches {
-        let lines = edit::in_turn(batch.values().map(|edit| &edit.line));
-        let edited = view.with_text(edit::change(view.bytes(), &lines));
+        let lines = edit::sorted_without_conflicts(batch.values().map(|edit| &edit.line));
+        let edited = view.with_text(edit::apply_changes(view.bytes(), &lines));
         let is_comparable = edited.tree().statements.len() == tree.statements.len();
         for edit in batch.values() {
             let [old, new] = [view, &edited].map(|view| ResolvedStatement::new(view, edit.statement));
             let obstacle = if is_comparable { new.new_violation(&old) } else { Some("it would not parse".to_owned()) };
             if let Some(obstacle) = obstacle {
-                findings[edit.finding].withhold_replacement(&obstacle);
+                findings[edit.finding_index].withhold_replacement(&obstacle);
             }
         }
     }
@@ -76,7 +76,8 @@ fn statement_at(tree: &Tree, suggestion: &Suggestion) -> Option<(StatementId, bo
     let (texts, position) = (&tree.source.texts, suggestion.location.start);
     let line_column = |offset: u32| -> LineColumn { texts.root().line_column(offset) };
     let line_start = texts.root().line_start(position.line);
-    let mut root_statements = tree.statements.iter_enumerated().filter(|(_, statement)| texts.in_root(statement.span));
+    let mut root_statements =
+        tree.statements.iter_enumerated().filter(|(_, statement)| texts.is_in_root(statement.span));
     let (id, statement) = root_statements
         .find(|(_, statement)| statement.span.end >= line_start && line_column(statement.span.end) >= position)?;
     Some((id, line_column(statement.span.start) <= position))

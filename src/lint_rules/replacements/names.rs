@@ -17,7 +17,7 @@ use rustc_hash::FxHashMap;
 pub(super) struct NameUses<'v> {
     view: &'v FileView<'v>,
     statements: FxHashMap<(Option<UnitId>, Name), Vec<StatementId>>,
-    branches: Branches,
+    branches: PreprocessorBranches,
     directives: Directives,
 }
 
@@ -33,7 +33,12 @@ impl<'v> NameUses<'v> {
                 }
             });
         }
-        NameUses { view, statements, branches: Branches::new(view.texts().root()), directives: Directives::parse(tree) }
+        NameUses {
+            view,
+            statements,
+            branches: PreprocessorBranches::new(view.texts().root()),
+            directives: Directives::parse(tree),
+        }
     }
 
     /// Describes why a name in a replacement may not be usable in or just before a statement.
@@ -56,8 +61,9 @@ impl<'v> NameUses<'v> {
     fn exists_in_all_builds(&self, name: Name, statement: StatementId, uses: &[StatementId], offset: u32) -> bool {
         let (tree, resolved) = (self.view.tree(), self.view.names());
         let symbol = resolved.symbol_at(statement, name).map(|symbol| resolved.symbol(symbol));
-        let spans = uses.iter().map(|&id| tree.statements[id].span).chain(symbol.and_then(|symbol| symbol.declared));
-        let mut spans = spans.filter(|&span: &Span| tree.source.texts.in_root(span)).peekable();
+        let spans =
+            uses.iter().map(|&id| tree.statements[id].span).chain(symbol.and_then(|symbol| symbol.declaration_span));
+        let mut spans = spans.filter(|&span: &Span| tree.source.texts.is_in_root(span)).peekable();
         symbol.is_some_and(|symbol| matches!(symbol.kind, SymbolKind::Intrinsic))
             || spans.peek().is_none()
             || spans.any(|span| self.branches.implies(offset, span.start))
@@ -80,7 +86,7 @@ impl<'v> NameUses<'v> {
 }
 
 /// The branches of the preprocessor's conditionals in a text.
-struct Branches {
+struct PreprocessorBranches {
     /// The condition of each branch, as the text of its directives from `#if` on, and the index of the enclosing
     /// branch.
     branches: Vec<(Vec<u8>, Option<usize>)>,
@@ -88,7 +94,7 @@ struct Branches {
     changes: Vec<(u32, Option<usize>)>,
 }
 
-impl Branches {
+impl PreprocessorBranches {
     fn new(text: &SourceText) -> Self {
         let (mut branches, mut changes) = (Vec::<(Vec<u8>, Option<usize>)>::new(), Vec::new());
         let mut current = None;
@@ -113,7 +119,7 @@ impl Branches {
             }
             changes.push((text.line_start(number), current));
         }
-        Branches { branches, changes }
+        PreprocessorBranches { branches, changes }
     }
 
     fn conditions(&self, offset: u32) -> impl Iterator<Item = &[u8]> {

@@ -21,7 +21,7 @@ pub(super) struct SiteMatcher<'m, 't> {
     pub exchange: Option<AxisExchange>,
     /// Whether commutative operands with the same structure are matched by similarity instead of by their written
     /// order.
-    pub reorders: bool,
+    pub reorders_operands: bool,
 }
 
 impl SiteMatcher<'_, '_> {
@@ -29,48 +29,48 @@ impl SiteMatcher<'_, '_> {
     pub(super) fn align(&self, [left, right]: [FragmentId; 2]) -> Vec<SitePair> {
         let (left, right) = (&self.file.fragments[left], &self.file.fragments[right]);
         let mut pairs = Vec::with_capacity(left.sites.len());
-        self.nodes(left.root, right.root, &mut pairs);
+        self.align_nodes(left.root, right.root, &mut pairs);
         pairs
     }
 
     /// Appends the corresponding tokens of two expression nodes to `pairs`.
-    fn nodes(&self, left_id: SkeletonId, right_id: SkeletonId, pairs: &mut Vec<SitePair>) {
+    fn align_nodes(&self, left_id: SkeletonId, right_id: SkeletonId, pairs: &mut Vec<SitePair>) {
         let (left, right) = (&self.file.nodes[left_id], &self.file.nodes[right_id]);
         if left.label != right.label {
             // One twin may have a further term or factor: `a` corresponds to one operand of `a + b`.
             if left.label.is_commutative()
                 && (!right.label.is_commutative() || left.operands.len() >= right.operands.len())
             {
-                self.most_similar_first(&left.operands, &[right_id], pairs);
+                self.align_by_similarity(&left.operands, &[right_id], pairs);
             } else if right.label.is_commutative() {
-                self.most_similar_first(&[left_id], &right.operands, pairs);
+                self.align_by_similarity(&[left_id], &right.operands, pairs);
             }
             return;
         }
         if let (Some(left), Some(right)) = (left.object, right.object) {
-            self.nodes(left, right, pairs);
+            self.align_nodes(left, right, pairs);
         }
-        self.own_sites(left, right, pairs);
-        if left.label.is_commutative() && left.skeleton != right.skeleton {
-            self.most_similar_first(&left.operands, &right.operands, pairs);
-        } else if left.label.is_commutative() && self.reorders {
+        self.align_own_sites(left, right, pairs);
+        if left.label.is_commutative() && left.structure_hash != right.structure_hash {
+            self.align_by_similarity(&left.operands, &right.operands, pairs);
+        } else if left.label.is_commutative() && self.reorders_operands {
             let is_same_skeleton = |&first: &SkeletonId, &second: &SkeletonId| self.has_same_skeleton(first, second);
             for (left, right) in left.operands.chunk_by(is_same_skeleton).zip(right.operands.chunk_by(is_same_skeleton))
             {
-                self.most_similar_first(left, right, pairs);
+                self.align_by_similarity(left, right, pairs);
             }
         } else if left.operands.len() == right.operands.len() {
-            left.operands.iter().zip(&right.operands).for_each(|(&left, &right)| self.nodes(left, right, pairs));
+            left.operands.iter().zip(&right.operands).for_each(|(&left, &right)| self.align_nodes(left, right, pairs));
         }
     }
 
     fn has_same_skeleton(&self, left: SkeletonId, right: SkeletonId) -> bool {
-        self.file.nodes[left].skeleton == self.file.nodes[right].skeleton
+        self.file.nodes[left].structure_hash == self.file.nodes[right].structure_hash
     }
 
     /// Appends to `pairs` the corresponding names, indices and literals of two nodes of the same kind, excluding their
     /// operands.
-    fn own_sites(&self, left: &SkeletonNode, right: &SkeletonNode, pairs: &mut Vec<SitePair>) {
+    fn align_own_sites(&self, left: &SkeletonNode, right: &SkeletonNode, pairs: &mut Vec<SitePair>) {
         let sites = &self.file.sites;
         let is_comparable = |&[left, right]: &SitePair| {
             sites[left].kind == sites[right].kind && sites[left].value.len() == sites[right].value.len()
@@ -88,16 +88,16 @@ impl SiteMatcher<'_, '_> {
     }
 
     /// Matches interchangeable operands greedily. Ties are broken in favour of the written order.
-    fn most_similar_first(&self, left: &[SkeletonId], right: &[SkeletonId], pairs: &mut Vec<SitePair>) {
+    fn align_by_similarity(&self, left: &[SkeletonId], right: &[SkeletonId], pairs: &mut Vec<SitePair>) {
         if let (&[left], &[right]) = (left, right) {
-            return self.nodes(left, right, pairs);
+            return self.align_nodes(left, right, pairs);
         }
         // The tokens of all candidates are appended to `pairs`, and are finally replaced by those of the chosen ones.
         let (first, mut candidates) = (pairs.len(), SmallVec::<[_; 16]>::new());
         for (row, &left) in left.iter().enumerate() {
             for (column, &right) in right.iter().enumerate() {
                 let start = pairs.len();
-                self.nodes(left, right, pairs);
+                self.align_nodes(left, right, pairs);
                 let similarity: u32 = pairs[start..].iter().map(|&pair| self.similarity(pair)).sum();
                 let score = if self.has_same_skeleton(left, right) { 2 * similarity + 1 } else { similarity };
                 if score > 0 {
@@ -129,7 +129,7 @@ impl SiteMatcher<'_, '_> {
             SiteKind::Number | SiteKind::Text => u32::from(left.key == right.key),
             SiteKind::Indices => {
                 let is_consistent = match self.exchange {
-                    Some(exchange) => exchange.test(left, right) != Mirroring::Contradicted,
+                    Some(exchange) => exchange.mirroring(left, right) != Mirroring::Contradicted,
                     None => left.value.iter().zip(&right.value).all(|(left, right)| left.offset == right.offset),
                 };
                 2 * u32::from(is_consistent)

@@ -24,13 +24,13 @@ pub(super) enum Clue {
     /// The two compared statements predict the expected value without help from other statements.
     IsDirect,
     /// The number of comparisons with similar statements that expect the same value for the suspect token.
-    Proposers,
+    ProposingComparisons,
     /// The number of other values that are predicted for the suspect.
-    Rivals,
+    RivalValues,
     /// Wherever the suspect token differs from the expected value, it is unchanged from the original statement.
-    Kept,
+    IsUnchanged,
     /// The number of other tokens at which the copied statement also keeps the original's value.
-    KeptBeside,
+    OtherUnchangedSites,
     /// The number of other statements that make the same renaming but also have the suspect's value. The next clue
     /// counts the statements that change the same part of a name.
     SiteCounterexamples,
@@ -38,25 +38,25 @@ pub(super) enum Clue {
     /// The number of neighbouring statement pairs that share a change with this pair. The next clue counts the pairs
     /// among them that also have the suspect's value.
     BlockLength,
-    BlockKept,
+    BlockUnchanged,
     /// Another occurrence of the same array element in the two compared statements changes as expected.
     PeerIsSameElement,
 
     // The likeness of the twins.
     /// The number of tokens that have a counterpart in the other statement. The next clue counts the tokens without a
     /// counterpart.
-    Sites,
-    Unmatched,
+    MatchedSites,
+    UnmatchedSites,
     /// The number of distinct changes between the two statements. The next clue counts only the changes of indices.
     Changes,
     IndexChanges,
     /// The number of renamings that are related to other renamings, as `ux` to `uy` is related to `vx` to `vy`. The
     /// next two clues count the unrelated renamings, and those among them whose two names are dissimilar.
-    Related,
-    Unrelated,
-    Dissimilar,
+    RelatedRenamings,
+    UnrelatedRenamings,
+    DissimilarRenamings,
     /// The number of array references whose offsets move to the other axis, as from `a(i+1,j)` to `a(i,j+1)`.
-    Mirrored,
+    MirroredReferences,
     /// The number of other values that the copy does not change as predicted.
     OtherFaults,
     /// The twins differ in signs or in the direction of a comparison.
@@ -89,20 +89,20 @@ pub(super) enum Clue {
     NameLength,
 
     // The other twins of the suspect and the model; these are the counts of their records.
-    SuspectKept,
-    SuspectKeptBySiblings,
+    SuspectUnchanged,
+    SuspectUnchangedBySiblings,
     SuspectChangedBySiblings,
     SuspectExplained,
-    ModelKept,
-    ModelKeptBySiblings,
+    ModelUnchanged,
+    ModelUnchangedBySiblings,
     ModelChangedBySiblings,
     ModelExplained,
     /// The number of other suspicions with the same correction. The next clue counts the suspicions at the same
     /// position in the same formula.
-    Habit,
-    PlaceHabit,
+    SameCorrections,
+    SamePositionSuspicions,
     /// The number of nearby statements that also keep a value where a similar statement predicts a change.
-    Crowd,
+    NearbyIrregularities,
 
     // The number of other occurrences of the value, and of the expected value, in each setting.
     ValueSeen,
@@ -176,11 +176,11 @@ impl Default for ClueCounts {
 }
 
 impl ClueCounts {
-    pub(super) fn count(&mut self, clue: Clue, count: usize) {
+    pub(super) fn set_count(&mut self, clue: Clue, count: usize) {
         self.0[clue as usize] = u8::try_from(count).unwrap_or(u8::MAX);
     }
 
-    pub(super) fn flag(&mut self, clue: Clue, is_present: bool) {
+    pub(super) fn set_flag(&mut self, clue: Clue, is_present: bool) {
         self.0[clue as usize] = is_present.into();
     }
 

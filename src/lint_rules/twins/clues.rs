@@ -12,15 +12,15 @@ use super::predict::PredictionSource;
 use super::site::{IndexBase, OffsetIndex, SiteId, SiteKind, TwinSite, key_of};
 use super::substitution::SubstitutionCause;
 use super::suspicion::{FileSuspicions, TwinSuspicion};
-use super::usage::{SiteAccess, SiteSetting, replaced, scalar_key};
+use super::usage::{SiteAccess, SiteContext, replaced_key, scalar_key};
 
 /// The number of tokens on each side of a token that are searched within its statement.
 const SEARCH_RADIUS: usize = 100;
-/// The number of statements on each side of the suspect that count for [`Clue::Crowd`].
-const CROWD_RADIUS: usize = 8;
+/// The number of statements on each side of the suspect that count for [`Clue::NearbyIrregularities`].
+const IRREGULARITY_RADIUS: usize = 8;
 
 /// Measures the evidence for and against the suspicion that a token is wrong.
-pub(super) fn measure(
+pub(super) fn measure_clues(
     context: &TwinContext<'_, '_>,
     suspicions: &FileSuspicions,
     suspicion: &TwinSuspicion,
@@ -31,7 +31,7 @@ pub(super) fn measure(
     };
     let finder = ClueFinder {
         context,
-        found: suspicions,
+        suspicions,
         suspicion,
         comparison: &context.comparisons[suspicion.comparison],
         suspect,
@@ -41,22 +41,22 @@ pub(super) fn measure(
         renaming: suspicion.corrections(context).find_map(renaming),
     };
     let mut clues = ClueCounts::default();
-    finder.prediction(&mut clues);
-    finder.counterexamples(&mut clues);
-    finder.likeness(&mut clues);
-    finder.correction(&mut clues);
-    finder.other_twins(&mut clues);
-    finder.settings(&mut clues);
-    finder.statements(&mut clues);
-    finder.names(&mut clues);
-    finder.accesses(&mut clues);
+    finder.measure_prediction(&mut clues);
+    finder.measure_counterexamples(&mut clues);
+    finder.measure_likeness(&mut clues);
+    finder.measure_correction(&mut clues);
+    finder.measure_other_twins(&mut clues);
+    finder.measure_contexts(&mut clues);
+    finder.measure_statements(&mut clues);
+    finder.measure_names(&mut clues);
+    finder.measure_accesses(&mut clues);
     finder.discount_repeated_slip(&mut clues);
     clues
 }
 
 struct ClueFinder<'c, 't> {
     context: &'c TwinContext<'c, 't>,
-    found: &'c FileSuspicions,
+    suspicions: &'c FileSuspicions,
     suspicion: &'c TwinSuspicion,
     comparison: &'c TwinComparison<'c, 't>,
     suspect: &'c TwinSite<'t>,
@@ -74,7 +74,7 @@ impl<'c, 't> ClueFinder<'c, 't> {
     }
 
     /// Returns the other tokens of a statement or term that lie within `SEARCH_RADIUS` of `site`.
-    fn beside(&self, site: SiteId, fragment: FragmentId) -> impl Iterator<Item = &'c TwinSite<'t>> {
+    fn nearby_sites(&self, site: SiteId, fragment: FragmentId) -> impl Iterator<Item = &'c TwinSite<'t>> {
         let (file, position) = (self.context.file, site.index());
         let sites = &file.fragments[fragment].sites;
         let (start, end) =
@@ -83,8 +83,8 @@ impl<'c, 't> ClueFinder<'c, 't> {
     }
 
     /// Returns the hash that a reference would have after the suspect token is corrected. `key` is its current hash.
-    fn after_correction(&self, key: u64) -> Option<u64> {
-        Some(replaced(key, self.suspect.reference.position, self.suspect.key, self.expected?))
+    fn key_after_correction(&self, key: u64) -> Option<u64> {
+        Some(replaced_key(key, self.suspect.reference.position, self.suspect.key, self.expected?))
     }
 
     fn is_in_shape(&self) -> bool {
@@ -92,8 +92,14 @@ impl<'c, 't> ClueFinder<'c, 't> {
         file.root(file.owners[self.suspicion.suspect]).label == SkeletonLabel::Shape
     }
 
-    fn prediction(&self, clues: &mut ClueCounts) {
-        let TwinSuspicion { support, proposers, kept_beside, suspect, .. } = *self.suspicion;
+    fn measure_prediction(&self, clues: &mut ClueCounts) {
+        let TwinSuspicion {
+            support,
+            proposing_comparisons: proposers,
+            other_unchanged_sites: kept_beside,
+            suspect,
+            ..
+        } = *self.suspicion;
         for (clue, source) in [
             (Clue::Repetition, PredictionSource::Repetition),
             (Clue::Part, PredictionSource::Part),
@@ -106,23 +112,26 @@ impl<'c, 't> ClueFinder<'c, 't> {
             (Clue::PartPrecedent, PredictionSource::PartPrecedent),
             (Clue::Progression, PredictionSource::Progression),
         ] {
-            clues.count(clue, support.get(source));
+            clues.set_count(clue, support.get(source));
         }
-        clues.count(Clue::Support, support.total());
-        clues.flag(Clue::IsDirect, support.is_direct());
-        clues.count(Clue::Proposers, proposers);
-        clues.count(Clue::Rivals, self.found.records[suspect].suspicions - 1);
-        clues.flag(Clue::Kept, self.corrections().all(|(position, old, _)| self.model.value[position] == old));
-        clues.count(Clue::KeptBeside, kept_beside);
+        clues.set_count(Clue::Support, support.total());
+        clues.set_flag(Clue::IsDirect, support.is_direct());
+        clues.set_count(Clue::ProposingComparisons, proposers);
+        clues.set_count(Clue::RivalValues, self.suspicions.records[suspect].suspicions - 1);
+        clues.set_flag(
+            Clue::IsUnchanged,
+            self.corrections().all(|(position, old, _)| self.model.value[position] == old),
+        );
+        clues.set_count(Clue::OtherUnchangedSites, kept_beside);
         let shows_change = |[model, copy]: SitePair| {
             let (model, copy) = (self.context.site(model), self.context.site(copy));
             (model.key, model.reference.element) == (self.model.key, self.model.reference.element)
                 && Some(copy.key) == self.expected
         };
-        clues.flag(Clue::PeerIsSameElement, self.comparison.sites().any(shows_change));
+        clues.set_flag(Clue::PeerIsSameElement, self.comparison.sites().any(shows_change));
     }
 
-    fn counterexamples(&self, clues: &mut ClueCounts) {
+    fn measure_counterexamples(&self, clues: &mut ClueCounts) {
         let (context, keys) = (self.context, [self.model.key, self.suspect.key]);
         let (mut by_site, mut by_part) = (0, 0);
         for (cause, outcomes) in context.precedents.outcomes(self.comparison, self.suspicion.position, keys) {
@@ -132,102 +141,115 @@ impl<'c, 't> ClueFinder<'c, 't> {
             let maximum = if matches!(cause, SubstitutionCause::Site(_)) { &mut by_site } else { &mut by_part };
             *maximum = counterexamples.max(*maximum);
         }
-        clues.count(Clue::SiteCounterexamples, by_site);
-        clues.count(Clue::PartCounterexamples, by_part);
+        clues.set_count(Clue::SiteCounterexamples, by_site);
+        clues.set_count(Clue::PartCounterexamples, by_part);
         let does_the_same = |&&other_comparison: &&usize| {
             let mut pairs = context.comparisons[other_comparison].sites();
             pairs.any(|[model, copy]| context.site(model).key == keys[0] && context.site(copy).key == keys[1])
         };
-        clues.count(Clue::BlockLength, self.comparison.block.len());
-        clues.count(Clue::BlockKept, self.comparison.block.iter().filter(does_the_same).count());
+        clues.set_count(Clue::BlockLength, self.comparison.block.len());
+        clues.set_count(Clue::BlockUnchanged, self.comparison.block.iter().filter(does_the_same).count());
     }
 
-    fn likeness(&self, clues: &mut ClueCounts) {
+    fn measure_likeness(&self, clues: &mut ClueCounts) {
         let (context, comparison, substitution) = (self.context, self.comparison, self.comparison.substitution);
         let [model, copy] = [comparison.model, comparison.copy].map(|fragment| &context.file.fragments[fragment]);
         let aligned = comparison.sites().len();
-        clues.count(Clue::Sites, aligned);
-        clues.count(Clue::Unmatched, model.sites.len() + copy.sites.len() - 2 * aligned);
+        clues.set_count(Clue::MatchedSites, aligned);
+        clues.set_count(Clue::UnmatchedSites, model.sites.len() + copy.sites.len() - 2 * aligned);
         let changed = substitution.sites.iter().map(|(change, _)| context.site(change.sites[0]));
-        clues.count(Clue::Changes, changed.len());
-        clues.count(Clue::IndexChanges, changed.filter(|site| site.kind == SiteKind::Indices).count());
-        clues.count(Clue::Related, substitution.renamings - substitution.unrelated);
-        clues.count(Clue::Unrelated, substitution.unrelated);
-        clues.count(Clue::Dissimilar, substitution.dissimilar);
-        clues.count(Clue::Mirrored, substitution.mirrored);
+        clues.set_count(Clue::Changes, changed.len());
+        clues.set_count(Clue::IndexChanges, changed.filter(|site| site.kind == SiteKind::Indices).count());
+        clues.set_count(Clue::RelatedRenamings, substitution.renaming_count - substitution.unrelated_count);
+        clues.set_count(Clue::UnrelatedRenamings, substitution.unrelated_count);
+        clues.set_count(Clue::DissimilarRenamings, substitution.dissimilar_count);
+        clues.set_count(Clue::MirroredReferences, substitution.mirrored_count);
         let own_faults = usize::from(self.suspicion.support.is_direct());
-        clues.count(Clue::OtherFaults, self.found.faults[self.suspicion.comparison].saturating_sub(own_faults));
-        clues.flag(Clue::SignsDiffer, model.negations != copy.negations);
-        clues.count(Clue::Distance, comparison.distance);
+        clues.set_count(
+            Clue::OtherFaults,
+            self.suspicions.fault_counts[self.suspicion.comparison].saturating_sub(own_faults),
+        );
+        clues.set_flag(Clue::SignsDiffer, model.negations != copy.negations);
+        clues.set_count(Clue::Distance, comparison.distance);
         let constructs = &context.tree.construct_of;
-        clues.flag(Clue::SameConstruct, constructs[model.statement] == constructs[copy.statement]);
-        clues.flag(Clue::OtherUnit, model.unit != copy.unit);
-        clues.flag(Clue::CopyIsLater, comparison.model < comparison.copy);
-        clues.flag(Clue::InTerm, copy.sum.is_some());
-        clues.flag(Clue::InShape, self.is_in_shape());
+        clues.set_flag(Clue::SameConstruct, constructs[model.statement] == constructs[copy.statement]);
+        clues.set_flag(Clue::OtherUnit, model.unit != copy.unit);
+        clues.set_flag(Clue::CopyIsLater, comparison.model < comparison.copy);
+        clues.set_flag(Clue::InTerm, copy.sum_start.is_some());
+        clues.set_flag(Clue::InShape, self.is_in_shape());
     }
 
-    fn correction(&self, clues: &mut ClueCounts) {
+    fn measure_correction(&self, clues: &mut ClueCounts) {
         let (context, suspect) = (self.context, self.suspect);
-        clues.flag(Clue::IsTarget, suspect.reference.is_target);
-        clues.flag(Clue::IsArray, suspect.companion.is_some());
+        clues.set_flag(Clue::IsTarget, suspect.reference.is_target);
+        clues.set_flag(Clue::IsArray, suspect.companion.is_some());
         let companions = suspect.companion.zip(self.model.companion);
         let has_different_keys = |(left, right): (SiteId, SiteId)| context.site(left).key != context.site(right).key;
-        clues.flag(Clue::CompanionChanges, companions.is_some_and(has_different_keys));
-        clues.count(Clue::Corrections, self.corrections().count());
-        clues.flag(Clue::IsBound, self.suspicion.corrects_bound(context));
-        clues.flag(
+        clues.set_flag(Clue::CompanionChanges, companions.is_some_and(has_different_keys));
+        clues.set_count(Clue::Corrections, self.corrections().count());
+        clues.set_flag(Clue::IsBound, self.suspicion.corrects_bound(context));
+        clues.set_flag(
             Clue::IsOffset,
             self.corrections().any(|(_, old, new)| old.base == new.base && old.base != IndexBase::Zero),
         );
     }
 
-    fn other_twins(&self, clues: &mut ClueCounts) {
-        let (suspicions, statement_index) = (self.found, self.suspect.statement.index());
+    fn measure_other_twins(&self, clues: &mut ClueCounts) {
+        let (suspicions, statement_index) = (self.suspicions, self.suspect.statement.index());
         let (suspect, model) = (&suspicions.records[self.suspicion.suspect], &suspicions.records[self.suspicion.model]);
-        clues.count(Clue::SuspectKept, suspect.kept);
-        clues.count(Clue::SuspectKeptBySiblings, suspect.kept_by_siblings);
-        clues.count(Clue::SuspectChangedBySiblings, suspect.changed_by_siblings);
-        clues.count(Clue::SuspectExplained, suspect.explained);
-        clues.count(Clue::ModelKept, model.kept);
-        clues.count(Clue::ModelKeptBySiblings, model.kept_by_siblings);
-        clues.count(Clue::ModelChangedBySiblings, model.changed_by_siblings);
-        clues.count(Clue::ModelExplained, model.explained);
-        for (clue, habit) in [Clue::Habit, Clue::PlaceHabit].into_iter().zip(self.suspicion.habits(self.context)) {
-            clues.count(clue, habit.and_then(|habit| suspicions.habits.get(&habit)).map_or(0, |count| count - 1));
+        clues.set_count(Clue::SuspectUnchanged, suspect.unchanged);
+        clues.set_count(Clue::SuspectUnchangedBySiblings, suspect.unchanged_by_siblings);
+        clues.set_count(Clue::SuspectChangedBySiblings, suspect.changed_by_siblings);
+        clues.set_count(Clue::SuspectExplained, suspect.explained);
+        clues.set_count(Clue::ModelUnchanged, model.unchanged);
+        clues.set_count(Clue::ModelUnchangedBySiblings, model.unchanged_by_siblings);
+        clues.set_count(Clue::ModelChangedBySiblings, model.changed_by_siblings);
+        clues.set_count(Clue::ModelExplained, model.explained);
+        for (clue, habit) in [Clue::SameCorrections, Clue::SamePositionSuspicions]
+            .into_iter()
+            .zip(self.suspicion.recurrence_keys(self.context))
+        {
+            clues.set_count(
+                clue,
+                habit.and_then(|habit| suspicions.recurrence_counts.get(&habit)).map_or(0, |count| count - 1),
+            );
         }
-        let before = |limit: usize| suspicions.irregular.partition_point(|statement| statement.index() < limit);
-        let preceding = before(statement_index) - before(statement_index.saturating_sub(CROWD_RADIUS));
-        clues.count(Clue::Crowd, preceding + before(statement_index + 1 + CROWD_RADIUS) - before(statement_index + 1));
+        let before =
+            |limit: usize| suspicions.irregular_statements.partition_point(|statement| statement.index() < limit);
+        let preceding = before(statement_index) - before(statement_index.saturating_sub(IRREGULARITY_RADIUS));
+        clues.set_count(
+            Clue::NearbyIrregularities,
+            preceding + before(statement_index + 1 + IRREGULARITY_RADIUS) - before(statement_index + 1),
+        );
     }
 
-    fn settings(&self, clues: &mut ClueCounts) {
+    fn measure_contexts(&self, clues: &mut ClueCounts) {
         let usage = &self.context.usage;
         for (setting, value_clue, expected_clue, gain) in [
-            (SiteSetting::Alone, Clue::ValueSeen, Some(Clue::ExpectedValueSeen), None),
-            (SiteSetting::Element, Clue::ElementSeen, Some(Clue::ExpectedElementSeen), Some(Clue::ElementGain)),
-            (SiteSetting::Subject, Clue::SubjectSeen, None, Some(Clue::SubjectGain)),
-            (SiteSetting::Previous, Clue::PreviousSeen, Some(Clue::ExpectedPreviousSeen), None),
-            (SiteSetting::Next, Clue::NextSeen, Some(Clue::ExpectedNextSeen), None),
-            (SiteSetting::Statement, Clue::StatementSeen, Some(Clue::ExpectedStatementSeen), None),
+            (SiteContext::Alone, Clue::ValueSeen, Some(Clue::ExpectedValueSeen), None),
+            (SiteContext::Element, Clue::ElementSeen, Some(Clue::ExpectedElementSeen), Some(Clue::ElementGain)),
+            (SiteContext::Subject, Clue::SubjectSeen, None, Some(Clue::SubjectGain)),
+            (SiteContext::Previous, Clue::PreviousSeen, Some(Clue::ExpectedPreviousSeen), None),
+            (SiteContext::Next, Clue::NextSeen, Some(Clue::ExpectedNextSeen), None),
+            (SiteContext::Statement, Clue::StatementSeen, Some(Clue::ExpectedStatementSeen), None),
         ] {
             let occurrences = |value| usage.occurrences(self.suspicion.suspect, value, setting);
             let (value, expected) = (occurrences(self.suspect.key), self.expected.map_or(0, occurrences));
             for (clue, count) in [(Some(value_clue), value), (expected_clue, expected), (gain, expected / (value + 1))]
             {
                 if let Some(clue) = clue {
-                    clues.count(clue, count);
+                    clues.set_count(clue, count);
                 }
             }
         }
         if let Some((position, old, new)) = self.corrections().next().filter(|_| self.suspect.kind == SiteKind::Indices)
         {
-            clues.count(Clue::IndexSeen, usage.index_occurrences(self.suspect, position, old));
-            clues.count(Clue::ExpectedIndexSeen, usage.index_occurrences(self.suspect, position, new));
+            clues.set_count(Clue::IndexSeen, usage.index_occurrences(self.suspect, position, old));
+            clues.set_count(Clue::ExpectedIndexSeen, usage.index_occurrences(self.suspect, position, new));
         }
     }
 
-    fn statements(&self, clues: &mut ClueCounts) {
+    fn measure_statements(&self, clues: &mut ClueCounts) {
         let TwinSuspicion { suspect, model, .. } = *self.suspicion;
         let duplicates = |id| {
             let site = self.context.site(id);
@@ -237,40 +259,41 @@ impl<'c, 't> ClueFinder<'c, 't> {
                     && !neighbour.reference.is_target
                     && !site.reference.is_target
             };
-            self.beside(id, self.context.file.owners[id]).filter(is_duplicate).count()
+            self.nearby_sites(id, self.context.file.owners[id]).filter(is_duplicate).count()
         };
         let in_model = duplicates(model);
-        clues.flag(Clue::NewDuplicate, duplicates(suspect) > in_model);
-        clues.count(Clue::ModelDuplicate, in_model);
+        clues.set_flag(Clue::NewDuplicate, duplicates(suspect) > in_model);
+        clues.set_count(Clue::ModelDuplicate, in_model);
         let expected =
-            |site, fragment| self.beside(site, fragment).filter(|site| Some(site.key) == self.expected).count();
-        clues.count(Clue::ExpectedInCopy, expected(suspect, self.comparison.copy));
-        clues.count(Clue::ExpectedInModel, expected(model, self.comparison.model));
+            |site, fragment| self.nearby_sites(site, fragment).filter(|site| Some(site.key) == self.expected).count();
+        clues.set_count(Clue::ExpectedInCopy, expected(suspect, self.comparison.copy));
+        clues.set_count(Clue::ExpectedInModel, expected(model, self.comparison.model));
         if self.suspect.kind == SiteKind::Indices && self.expected.is_some() {
-            let occurs = |index| self.beside(suspect, self.comparison.copy).any(|site| site.value.contains(&index));
-            clues.flag(Clue::StrayIndex, self.corrections().any(|(_, old, _)| old.offset != 0 && !occurs(old)));
-            clues.flag(Clue::ExpectedIndexInCopy, self.corrections().all(|(_, _, new)| occurs(new)));
+            let occurs =
+                |index| self.nearby_sites(suspect, self.comparison.copy).any(|site| site.value.contains(&index));
+            clues.set_flag(Clue::StrayIndex, self.corrections().any(|(_, old, _)| old.offset != 0 && !occurs(old)));
+            clues.set_flag(Clue::ExpectedIndexInCopy, self.corrections().all(|(_, _, new)| occurs(new)));
         }
     }
 
-    fn names(&self, clues: &mut ClueCounts) {
+    fn measure_names(&self, clues: &mut ClueCounts) {
         let Some((old, new)) = self.renaming else { return };
         let TwinContext { tree, resolved, usage, .. } = self.context;
         let (old_text, new_text) = (tree.names.text(old), tree.names.text(new));
         let changes = NameChange::between(old_text, new_text);
-        clues.flag(Clue::ChangesAxis, changes.iter().any(|change| matches!(change, NameChange::Axes(..))));
-        clues.count(Clue::NameLength, old_text.len().min(new_text.len()));
+        clues.set_flag(Clue::ChangesAxis, changes.iter().any(|change| matches!(change, NameChange::Axes(..))));
+        clues.set_count(Clue::NameLength, old_text.len().min(new_text.len()));
         let model_unit = Some(self.context.unit_of(self.suspicion.model)).filter(|&unit| unit != self.unit);
-        let uses = |name| usage.uses(self.unit, name) + model_unit.map_or(0, |unit| usage.uses(unit, name));
+        let uses = |name| usage.use_count(self.unit, name) + model_unit.map_or(0, |unit| usage.use_count(unit, name));
         let is_kept_everywhere = self.suspicion.support.get(PredictionSource::Repetition) == 0;
-        let corrected = 1 + if is_kept_everywhere { self.suspicion.kept_beside } else { 0 };
-        clues.flag(Clue::RestoresBalance, uses(old) == uses(new) + 2 * corrected);
+        let corrected = 1 + if is_kept_everywhere { self.suspicion.other_unchanged_sites } else { 0 };
+        clues.set_flag(Clue::RestoresBalance, uses(old) == uses(new) + 2 * corrected);
         let statement = self.suspect.statement;
         let is_local = resolved.symbol_at(statement, new).map(|symbol| resolved.symbol(symbol)).is_some_and(|symbol| {
             symbol.scope == resolved.scope_of(statement) && !symbol.use_associated && !symbol.in_common
         });
-        let is_unused = self.suspect.object.is_empty() && usage.uses(self.unit, new) == 0;
-        clues.flag(Clue::ExpectedIsUnusedLocal, is_local && is_unused);
+        let is_unused = self.suspect.object.is_empty() && usage.use_count(self.unit, new) == 0;
+        clues.set_flag(Clue::ExpectedIsUnusedLocal, is_local && is_unused);
     }
 
     /// Keeps two nearby copies of one slip from excusing each other. The expected name must be declared and unused, and
@@ -278,56 +301,74 @@ impl<'c, 't> ClueFinder<'c, 't> {
     fn discount_repeated_slip(&self, clues: &mut ClueCounts) {
         use Clue::*;
         let count = |clues: &ClueCounts, clue: Clue| usize::from(clues.counts()[clue as usize]);
-        let is_repeated = [Habit, PlaceHabit, Crowd, ExpectedIsUnusedLocal].iter().all(|&clue| count(clues, clue) == 1);
-        if is_repeated && self.renaming.is_some_and(|(old, _)| self.context.usage.uses(self.unit, old) == 4) {
-            let unchanged_clues = [SuspectKept, SuspectKeptBySiblings, ModelKept, ModelKeptBySiblings, BlockKept];
-            for clue in
-                [Habit, PlaceHabit, Crowd, SiteCounterexamples, PartCounterexamples].into_iter().chain(unchanged_clues)
+        let is_repeated = [SameCorrections, SamePositionSuspicions, NearbyIrregularities, ExpectedIsUnusedLocal]
+            .iter()
+            .all(|&clue| count(clues, clue) == 1);
+        if is_repeated && self.renaming.is_some_and(|(old, _)| self.context.usage.use_count(self.unit, old) == 4) {
+            let unchanged_clues = [
+                SuspectUnchanged,
+                SuspectUnchangedBySiblings,
+                ModelUnchanged,
+                ModelUnchangedBySiblings,
+                BlockUnchanged,
+            ];
+            for clue in [
+                SameCorrections,
+                SamePositionSuspicions,
+                NearbyIrregularities,
+                SiteCounterexamples,
+                PartCounterexamples,
+            ]
+            .into_iter()
+            .chain(unchanged_clues)
             {
-                clues.count(clue, count(clues, clue).saturating_sub(1));
+                clues.set_count(clue, count(clues, clue).saturating_sub(1));
             }
-            clues.flag(RestoresBalance, true);
-            clues.flag(AccessesRestoreBalance, true);
+            clues.set_flag(RestoresBalance, true);
+            clues.set_flag(AccessesRestoreBalance, true);
         }
     }
 
     /// Counts the clues about reads and writes. It uses source order, which only approximates the data flow.
-    fn accesses(&self, clues: &mut ClueCounts) {
+    fn measure_accesses(&self, clues: &mut ClueCounts) {
         let (suspect, reference) = (self.suspect, self.suspect.reference);
         if !matches!(suspect.kind, SiteKind::Variable | SiteKind::Indices) {
             return;
         }
         let history = |key| self.context.usage.history(self.unit, key, suspect.statement);
         let element = history(reference.element);
-        let expected = self.after_correction(reference.element).map(history).unwrap_or_default();
-        clues
-            .flag(Clue::ElementsRestoreBalance, element.reads + element.writes == expected.reads + expected.writes + 2);
+        let expected = self.key_after_correction(reference.element).map(history).unwrap_or_default();
+        clues.set_flag(
+            Clue::ElementsRestoreBalance,
+            element.reads + element.writes == expected.reads + expected.writes + 2,
+        );
         if self.is_in_shape() {
             return;
         }
         let (old, new, is_written) = match (suspect.kind, self.renaming) {
             (SiteKind::Indices, Some((old, new))) => (scalar_key(old), Some(scalar_key(new)), false),
             (SiteKind::Indices, None) => {
-                (reference.element, self.after_correction(reference.element), reference.is_target)
+                (reference.element, self.key_after_correction(reference.element), reference.is_target)
             }
-            _ => (reference.variable, self.after_correction(reference.variable), reference.is_target),
+            _ => (reference.variable, self.key_after_correction(reference.variable), reference.is_target),
         };
         if is_written {
-            let mut operands = self.beside(self.suspicion.suspect, self.context.file.owners[self.suspicion.suspect]);
+            let mut operands =
+                self.nearby_sites(self.suspicion.suspect, self.context.file.owners[self.suspicion.suspect]);
             let is_update =
                 operands.any(|site| site.reference.element == reference.element && !site.reference.is_target);
-            clues.flag(Clue::Overwrites, !is_update && self.is_write_in_same_branch(element.previous));
-            clues.flag(Clue::IsOverwritten, self.is_write_in_same_branch(element.next));
+            clues.set_flag(Clue::Overwrites, !is_update && self.is_write_in_same_branch(element.previous));
+            clues.set_flag(Clue::IsOverwritten, self.is_write_in_same_branch(element.next));
         }
         let (old, Some(new)) = (history(old), new.map(history)) else { return };
         if is_written {
-            clues.flag(Clue::AccessesRestoreBalance, old.writes == new.writes + 2);
-            clues.flag(Clue::ExpectedUnwritten, new.writes == 0);
-            clues.flag(Clue::ExpectedReadNext, new.next.is_some_and(|access| !access.is_write));
+            clues.set_flag(Clue::AccessesRestoreBalance, old.writes == new.writes + 2);
+            clues.set_flag(Clue::ExpectedUnwritten, new.writes == 0);
+            clues.set_flag(Clue::ExpectedReadNext, new.next.is_some_and(|access| !access.is_write));
         } else {
-            clues.flag(Clue::AccessesRestoreBalance, old.reads == new.reads + 2);
-            clues.flag(Clue::ExpectedUnread, new.reads == 0);
-            clues.flag(Clue::ExpectedFresh, new.previous.is_some_and(|access| access.is_write));
+            clues.set_flag(Clue::AccessesRestoreBalance, old.reads == new.reads + 2);
+            clues.set_flag(Clue::ExpectedUnread, new.reads == 0);
+            clues.set_flag(Clue::ExpectedFresh, new.previous.is_some_and(|access| access.is_write));
         }
     }
 

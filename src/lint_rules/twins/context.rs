@@ -44,7 +44,7 @@ impl<'c, 't> TwinContext<'c, 't> {
 
     /// Returns the source text of a part of a statement, if it can be quoted and copied: it lies on one line, and no
     /// macro is used in the statement.
-    pub(super) fn verbatim(&self, statement: StatementId, span: Span) -> Option<String> {
+    pub(super) fn verbatim_text(&self, statement: StatementId, span: Span) -> Option<String> {
         if self.tree.is_from_macro(statement) {
             return None;
         }
@@ -54,19 +54,20 @@ impl<'c, 't> TwinContext<'c, 't> {
 
     /// Returns whether `value` is a valid replacement for a token: the names in `value` are in scope, and a variable
     /// keeps its type and rank.
-    pub(super) fn admits(&self, id: SiteId, value: &SiteValue) -> bool {
+    pub(super) fn is_valid_replacement(&self, id: SiteId, value: &SiteValue) -> bool {
         let site = self.site(id);
         let mut changes = site.value.iter().zip(value).filter(|(old, new)| old.base != new.base);
         changes.all(|(old, new)| match (site.kind, old.name(), new.name()) {
-            (SiteKind::Variable, Some(old), Some(new)) => match self.declaration(site, old) {
-                Some(declaration) => self.declaration(site, new) == Some(declaration),
-                None => self.usage.occurs(key_of(value)) && self.declaration(site, new).is_none(),
+            (SiteKind::Variable, Some(old), Some(new)) => match self.type_and_rank(site, old) {
+                Some(declaration) => self.type_and_rank(site, new) == Some(declaration),
+                None => self.usage.occurs(key_of(value)) && self.type_and_rank(site, new).is_none(),
             },
             (SiteKind::Procedure, _, Some(_)) => self.usage.occurs(key_of(value)),
             (SiteKind::Indices, _, Some(new)) => {
-                let declaration = self.declaration(site, new);
+                let declaration = self.type_and_rank(site, new);
                 declaration == Some((Some(BaseType::Integer), None))
-                    || declaration.is_none_or(|(base, _)| base.is_none()) && self.usage.uses(self.unit_of(id), new) > 0
+                    || declaration.is_none_or(|(base, _)| base.is_none())
+                        && self.usage.use_count(self.unit_of(id), new) > 0
             }
             (SiteKind::Indices, _, None) => true,
             (SiteKind::Number, old, new) => old.is_some() == new.is_some(),
@@ -76,7 +77,7 @@ impl<'c, 't> TwinContext<'c, 't> {
 
     /// Returns the type and rank of a name in the scope that contains `site`, if the name is a known variable or
     /// constant there.
-    fn declaration(&self, site: &TwinSite<'_>, name: Name) -> Option<(Option<BaseType>, Option<u8>)> {
+    fn type_and_rank(&self, site: &TwinSite<'_>, name: Name) -> Option<(Option<BaseType>, Option<u8>)> {
         let describe = |type_: Option<SymbolType>, shape: &Option<Shape>| {
             (type_.map(|type_| type_.base), shape.as_ref().map(|shape| shape.rank))
         };

@@ -18,13 +18,13 @@ use rustc_hash::FxHashMap;
 use smallvec::{SmallVec, smallvec};
 
 use super::indices::{IndexList, NeighbourNames};
-use super::site::{OffsetIndex, SiteId, SiteKind, SiteReference, TwinSite, key_of, summand};
+use super::site::{OffsetIndex, SiteId, SiteKind, SiteReference, TwinSite, hash_contribution, key_of};
 
 /// The maximum length of an array constructor that is compared. Longer ones are tables of data.
 const MAX_CONSTRUCTOR_LENGTH: usize = 6;
 /// The number of copies of an included declaration that are compared. Every procedure may include the same header, and
 /// the second copy already shows that the declaration recurs. The parser omits only the copies that are not used.
-const INCLUDED_COPIES: usize = 2;
+const MAX_INCLUDED_COPIES: usize = 2;
 
 define_index_type! {
     /// The index of a node in [`FileFragments::nodes`].
@@ -72,7 +72,7 @@ impl SkeletonLabel {
 #[derive(Debug)]
 pub(super) struct SkeletonNode {
     pub label: SkeletonLabel,
-    pub skeleton: u64,
+    pub structure_hash: u64,
     /// The token that names the variable or procedure. The token for its indices is the `companion` of that token.
     pub name: Option<SiteId>,
     /// For a component, the node of the parent object: `a` in `a%b`.
@@ -94,7 +94,7 @@ pub(super) struct Fragment {
     pub unit: UnitId,
     /// If the fragment is a term of a sum, the position at which that sum starts. A term is compared only with the
     /// other terms of that sum.
-    pub sum: Option<u32>,
+    pub sum_start: Option<u32>,
     /// The number of minus signs and of `<` and `<=` operators. The number often differs between twins that handle
     /// opposite boundaries.
     pub negations: usize,
@@ -117,14 +117,15 @@ impl<'t> FileFragments<'t> {
         let mut copies: FxHashMap<&[u8], usize> = FxHashMap::default();
         for ((statement, unit), logical) in tree.unit_of.iter_enumerated().zip(&tree.source.statements) {
             let Some(unit) = unit.filter(|&unit| is_selected(unit)) else { continue };
-            if !tree.source.texts.in_root(logical.span) && matches!(tree.statements[statement].kind, declarative!()) {
+            if !tree.source.texts.is_in_root(logical.span) && matches!(tree.statements[statement].kind, declarative!())
+            {
                 let count = copies.entry(tree.source.text(logical)).or_default();
                 *count += 1;
-                if *count > INCLUDED_COPIES {
+                if *count > MAX_INCLUDED_COPIES {
                     continue;
                 }
             }
-            Reducer { tree, resolved, neighbours: &neighbours, file: &mut file, statement, unit, negations: 0 }
+            FragmentBuilder { tree, resolved, neighbours: &neighbours, file: &mut file, statement, unit, negations: 0 }
                 .reduce();
         }
         file
@@ -140,7 +141,7 @@ impl<'t> FileFragments<'t> {
 }
 
 /// Builds the fragments of one statement.
-struct Reducer<'r, 't> {
+struct FragmentBuilder<'r, 't> {
     tree: &'t Tree,
     resolved: &'t Resolved,
     neighbours: &'r NeighbourNames,
@@ -151,7 +152,7 @@ struct Reducer<'r, 't> {
     negations: usize,
 }
 
-impl<'t> Reducer<'_, 't> {
+impl<'t> FragmentBuilder<'_, 't> {
     fn reduce(&mut self) {
         let kind = &self.tree.statements[self.statement].kind;
         let mut shapes = kind.shapes();
@@ -159,121 +160,132 @@ impl<'t> Reducer<'_, 't> {
         shapes.dedup_by_key(|(_, shape)| shape.span);
         for (entity, shape) in shapes {
             if let Some(bounds) = declared_bounds(shape) {
-                self.shape(entity.name, bounds, shape.span);
+                self.reduce_shape(entity.name, bounds, shape.span);
             }
         }
-        if let Some(root) = self.statement(kind) {
-            self.finish(root);
+        if let Some(root) = self.reduce_statement(kind) {
+            self.finish_fragment(root);
         }
-        if let StatementKind::Allocate { objects, .. } = kind.executed() {
+        if let StatementKind::Allocate { objects, .. } = kind.executed_statement() {
             for part in objects.iter().filter_map(|object| object.parts.last()) {
                 if let Some(list) = part.lists.first() {
-                    self.shape(part.name, IndexList::of_allocation(&list.items), list.span);
+                    self.reduce_shape(part.name, IndexList::from_allocation(&list.items), list.span);
                 }
             }
         }
     }
 
     /// Records the tree at `root` as a fragment, which owns all tokens that do not belong to a fragment yet.
-    fn finish(&mut self, root: SkeletonId) {
+    fn finish_fragment(&mut self, root: SkeletonId) {
         let first = self.file.owners.len();
         if first < self.file.sites.len() {
-            let fragment = self.add(root, first, None, self.negations);
+            let fragment = self.add_fragment(root, first, None, self.negations);
             self.file.owners.resize(self.file.sites.len(), fragment);
         }
     }
 
-    fn add(&mut self, root: SkeletonId, first: usize, sum: Option<u32>, negations: usize) -> FragmentId {
+    fn add_fragment(&mut self, root: SkeletonId, first: usize, sum: Option<u32>, negations: usize) -> FragmentId {
         let sites = first..self.file.sites.len();
-        self.file.fragments.push(Fragment { root, sites, statement: self.statement, unit: self.unit, sum, negations })
+        self.file.fragments.push(Fragment {
+            root,
+            sites,
+            statement: self.statement,
+            unit: self.unit,
+            sum_start: sum,
+            negations,
+        })
     }
 
-    fn shape(&mut self, array: Identifier, bounds: IndexList<'t>, span: Span) {
-        let name = self.name(SiteKind::Variable, array);
+    fn reduce_shape(&mut self, array: Identifier, bounds: IndexList<'t>, span: Span) {
+        let name = self.add_name_site(SiteKind::Variable, array);
         // The bounds in a DIMENSION attribute precede the name.
-        let span = if span.start < array.span.start { span } else { covering(array.span, span) };
-        let root = self.indexed(SkeletonLabel::Shape, name, bounds, span);
-        self.join(&[name], false);
-        self.finish(root);
+        let span = if span.start < array.span.start { span } else { covering_span(array.span, span) };
+        let root = self.add_indexed_node(SkeletonLabel::Shape, name, bounds, span);
+        self.link_reference_sites(&[name], false);
+        self.finish_fragment(root);
     }
 
     #[expect(clippy::wildcard_enum_match_arm, reason = "the visitor lists the references of every other kind")]
-    fn statement(&mut self, kind: &'t StatementKind) -> Option<SkeletonId> {
+    fn reduce_statement(&mut self, kind: &'t StatementKind) -> Option<SkeletonId> {
         Some(match kind {
             StatementKind::Assignment { target, value } | StatementKind::PointerAssignment { target, value } => {
-                let operands = smallvec![self.reference(target, true), self.expression(value)];
-                self.node(SkeletonLabel::Assignment, operands)
+                let operands = smallvec![self.reduce_reference(target, true), self.reduce_expression(value)];
+                self.add_node(SkeletonLabel::Assignment, operands)
             }
             StatementKind::If { condition, action } | StatementKind::Where { mask: condition, action } => {
-                let mut operands = smallvec![self.expression(condition)];
-                operands.extend(self.statement(&action.kind));
-                self.node(SkeletonLabel::Guard, operands)
+                let mut operands = smallvec![self.reduce_expression(condition)];
+                operands.extend(self.reduce_statement(&action.kind));
+                self.add_node(SkeletonLabel::Guard, operands)
             }
             StatementKind::IfThen(condition)
             | StatementKind::ElseIf(condition, _)
             | StatementKind::WhereConstruct(condition)
             | StatementKind::Do { control: DoControl::While(condition), .. } => {
-                let operands = smallvec![self.expression(condition)];
-                self.node(SkeletonLabel::Guard, operands)
+                let operands = smallvec![self.reduce_expression(condition)];
+                self.add_node(SkeletonLabel::Guard, operands)
             }
             StatementKind::Do { control: DoControl::Counted { variable, lower, upper, .. }, .. } => {
-                let (name, mut bounds) = (self.name(SiteKind::Variable, variable.as_name()?), IndexList::default());
+                let (name, mut bounds) =
+                    (self.add_name_site(SiteKind::Variable, variable.as_name()?), IndexList::default());
                 bounds.push_range(Some(lower), Some(upper));
-                let root = self.indexed(SkeletonLabel::Loop, name, bounds, covering(lower.span, upper.span));
-                self.join(&[name], true);
+                let root =
+                    self.add_indexed_node(SkeletonLabel::Loop, name, bounds, covering_span(lower.span, upper.span));
+                self.link_reference_sites(&[name], true);
                 root
             }
-            StatementKind::Call { procedure } => self.call(procedure.parts.last()?.name, &mut procedure.arguments()),
+            StatementKind::Call { procedure } => {
+                self.reduce_call(procedure.parts.last()?.name, &mut procedure.arguments())
+            }
             StatementKind::Allocate { .. } | StatementKind::TypeDeclaration(_) => return None,
-            other_kind => self.references(other_kind)?,
+            other_kind => self.reduce_references(other_kind)?,
         })
     }
 
     /// Reduces a statement to the list of the references that it reads or defines.
-    fn references(&mut self, kind: &'t StatementKind) -> Option<SkeletonId> {
+    fn reduce_references(&mut self, kind: &'t StatementKind) -> Option<SkeletonId> {
         let (mut operands, mut end) = (NodeList::new(), 0);
         walk_references(&self.tree.names, kind, &mut |reference, access| {
             let (Some(first), Some(last)) = (reference.parts.first(), reference.parts.last()) else { return };
             if first.name.span.start >= end && !matches!(access, Access::Initialized | Access::Equivalenced) {
                 end = last.lists.last().map_or(last.name.span.end, |list| list.span.end);
-                operands.push(self.reference(reference, access == Access::Input));
+                operands.push(self.reduce_reference(reference, access == Access::Input));
             }
         });
-        (!operands.is_empty()).then(|| self.node(SkeletonLabel::List, operands))
+        (!operands.is_empty()).then(|| self.add_node(SkeletonLabel::List, operands))
     }
 
     #[expect(clippy::wildcard_enum_match_arm, reason = "the other forms are rare, and are not compared")]
-    fn expression(&mut self, expression: &'t Expression) -> SkeletonId {
+    fn reduce_expression(&mut self, expression: &'t Expression) -> SkeletonId {
         match &expression.kind {
-            ExpressionKind::Reference(reference) => self.reference(reference, false),
-            ExpressionKind::Parenthesised(inner) => self.expression(inner),
+            ExpressionKind::Reference(reference) => self.reduce_reference(reference, false),
+            ExpressionKind::Parenthesised(inner) => self.reduce_expression(inner),
             ExpressionKind::Unary(operator, inner) => {
                 self.negations += usize::from(*operator != UnaryOperator::Plus);
-                self.expression(inner)
+                self.reduce_expression(inner)
             }
-            ExpressionKind::Binary(operations) => self.operations(operations, expression.span),
-            ExpressionKind::Literal(literal) => self.literal(literal, expression.span),
+            ExpressionKind::Binary(operations) => self.reduce_operations(operations, expression.span),
+            ExpressionKind::Literal(literal) => self.reduce_literal(literal, expression.span),
             ExpressionKind::ArrayConstructor { values, .. } if values.len() <= MAX_CONSTRUCTOR_LENGTH => {
-                let operands = values.iter().map(|value| self.expression(value)).collect();
-                self.node(SkeletonLabel::List, operands)
+                let operands = values.iter().map(|value| self.reduce_expression(value)).collect();
+                self.add_node(SkeletonLabel::List, operands)
             }
-            _ => self.node(SkeletonLabel::Constant, NodeList::new()),
+            _ => self.add_node(SkeletonLabel::Constant, NodeList::new()),
         }
     }
 
-    fn literal(&mut self, literal: &Literal, span: Span) -> SkeletonId {
+    fn reduce_literal(&mut self, literal: &Literal, span: Span) -> SkeletonId {
         let (kind, value) = match literal.kind {
             LiteralKind::Integer(Some(value)) => (SiteKind::Number, OffsetIndex::constant(value)),
             LiteralKind::Real => (SiteKind::Number, OffsetIndex::word(literal.text)),
             _ => (SiteKind::Text, OffsetIndex::word(literal.text)),
         };
         let site = self.file.sites.push(TwinSite::new(kind, smallvec![value], self.statement, span));
-        let node = self.node(SkeletonLabel::Constant, NodeList::new());
+        let node = self.add_node(SkeletonLabel::Constant, NodeList::new());
         self.file.nodes[node].literals.push(site);
         node
     }
 
-    fn operations(&mut self, operations: &'t Operations, span: Span) -> SkeletonId {
+    fn reduce_operations(&mut self, operations: &'t Operations, span: Span) -> SkeletonId {
         let label = match operations.rest.first().map(|(operator, _)| operator) {
             Some(BinaryOperator::Add | BinaryOperator::Subtract) => SkeletonLabel::Sum,
             Some(BinaryOperator::Multiply | BinaryOperator::Divide) => SkeletonLabel::Product,
@@ -285,35 +297,35 @@ impl<'t> Reducer<'_, 't> {
             |operator| matches!(operator, BinaryOperator::Subtract | BinaryOperator::Less | BinaryOperator::LessEqual);
         self.negations += operations.rest.iter().filter(|(operator, _)| is_negation(*operator)).count();
         if !label.is_commutative() {
-            let operands = operations.operands().map(|operand| self.expression(operand)).collect();
-            return self.node(label, operands);
+            let operands = operations.operands().map(|operand| self.reduce_expression(operand)).collect();
+            return self.add_node(label, operands);
         }
         let operators = std::iter::once(None).chain(operations.rest.iter().map(|(operator, _)| Some(*operator)));
         let (mut operands, mut literals) = (NodeList::new(), Vec::new());
         for (operator, operand) in operators.zip(operations.operands()) {
             let (first, negations) = (self.file.sites.len(), self.negations);
-            let node = self.expression(operand);
+            let node = self.reduce_expression(operand);
             if self.file.nodes[node].label == SkeletonLabel::Constant {
                 literals.extend_from_slice(&self.file.nodes[node].literals);
             } else if operator == Some(BinaryOperator::Divide) {
-                operands.push(self.node(SkeletonLabel::Reciprocal, smallvec![node]));
+                operands.push(self.add_node(SkeletonLabel::Reciprocal, smallvec![node]));
             } else {
                 if label != SkeletonLabel::Product && self.file.nodes[node].label != SkeletonLabel::Variable {
-                    self.add(node, first, Some(span.start), self.negations - negations);
+                    self.add_fragment(node, first, Some(span.start), self.negations - negations);
                 }
                 operands.push(node);
             }
         }
         let node = match operands[..] {
-            [] => self.node(SkeletonLabel::Constant, operands),
+            [] => self.add_node(SkeletonLabel::Constant, operands),
             [operand] => operand,
-            _ => self.node(label, operands),
+            _ => self.add_node(label, operands),
         };
         self.file.nodes[node].literals.extend(literals);
         node
     }
 
-    fn reference(&mut self, reference: &'t Reference, is_target: bool) -> SkeletonId {
+    fn reduce_reference(&mut self, reference: &'t Reference, is_target: bool) -> SkeletonId {
         if let Some(last) = reference.parts.last().filter(|last| !is_target && !last.lists.is_empty())
             && let Some(
                 PartClass::Function
@@ -322,25 +334,26 @@ impl<'t> Reducer<'_, 't> {
                 | PartClass::StructureConstructor,
             ) = self.resolved.classify(self.tree, self.statement, reference).last()
         {
-            return self.call(last.name, &mut reference.arguments());
+            return self.reduce_call(last.name, &mut reference.arguments());
         }
         let (mut names, mut object) = (SmallVec::<[SiteId; 4]>::new(), None);
         for (position, part) in reference.parts.iter().enumerate() {
-            let name = self.name(SiteKind::Variable, part.name);
+            let name = self.add_name_site(SiteKind::Variable, part.name);
             self.file.sites[name].object = &reference.parts[..position];
             let list = part.lists.first();
-            let subscripts = IndexList::of_subscripts(list.map_or(&[], |list| &list.items), self.neighbours, self.unit);
-            let span = list.map_or(part.name.span, |list| covering(part.name.span, list.span));
-            let node = self.indexed(SkeletonLabel::Variable, name, subscripts, span);
+            let subscripts =
+                IndexList::from_subscripts(list.map_or(&[], |list| &list.items), self.neighbours, self.unit);
+            let span = list.map_or(part.name.span, |list| covering_span(part.name.span, list.span));
+            let node = self.add_indexed_node(SkeletonLabel::Variable, name, subscripts, span);
             self.file.nodes[node].object = object.replace(node);
             names.push(name);
         }
-        self.join(&names, is_target);
-        object.unwrap_or_else(|| self.node(SkeletonLabel::Constant, NodeList::new()))
+        self.link_reference_sites(&names, is_target);
+        object.unwrap_or_else(|| self.add_node(SkeletonLabel::Constant, NodeList::new()))
     }
 
     /// Records that the given name tokens and their indices form one reference, such as `a(i)%b(j)`.
-    fn join(&mut self, names: &[SiteId], is_target: bool) {
+    fn link_reference_sites(&mut self, names: &[SiteId], is_target: bool) {
         let (sites, mut members) = (&mut self.file.sites, SmallVec::<[(usize, SiteId); 6]>::new());
         for (part, &name) in names.iter().enumerate() {
             members.push((2 * part, name));
@@ -348,7 +361,7 @@ impl<'t> Reducer<'_, 't> {
         }
         let (mut variable, mut element) = (0_u64, 0_u64);
         for &(position, site) in &members {
-            let summand = summand(position, sites[site].key);
+            let summand = hash_contribution(position, sites[site].key);
             element = element.wrapping_add(summand);
             if sites[site].kind == SiteKind::Variable {
                 variable = variable.wrapping_add(summand);
@@ -359,48 +372,70 @@ impl<'t> Reducer<'_, 't> {
         }
     }
 
-    fn call(&mut self, procedure: Identifier, arguments: &mut dyn Iterator<Item = &'t Argument>) -> SkeletonId {
-        let (name, mut operands) = (self.name(SiteKind::Procedure, procedure), NodeList::new());
+    fn reduce_call(&mut self, procedure: Identifier, arguments: &mut dyn Iterator<Item = &'t Argument>) -> SkeletonId {
+        let (name, mut operands) = (self.add_name_site(SiteKind::Procedure, procedure), NodeList::new());
         for argument in arguments {
             let Some(expression) = argument.expression() else { continue };
-            let value = self.expression(expression);
+            let value = self.reduce_expression(expression);
             operands.push(match argument.keyword {
-                Some(keyword) => self.node(SkeletonLabel::Keyword(keyword.name), smallvec![value]),
+                Some(keyword) => self.add_node(SkeletonLabel::Keyword(keyword.name), smallvec![value]),
                 None => value,
             });
         }
         let is_extremum = matches!(self.tree.names.text(procedure.name), "min" | "max");
-        let node = self.node(if is_extremum { SkeletonLabel::Extremum } else { SkeletonLabel::Call }, operands);
+        let node = self.add_node(if is_extremum { SkeletonLabel::Extremum } else { SkeletonLabel::Call }, operands);
         self.file.nodes[node].name = Some(name);
         node
     }
 
-    fn name(&mut self, kind: SiteKind, name: Identifier) -> SiteId {
+    fn add_name_site(&mut self, kind: SiteKind, name: Identifier) -> SiteId {
         self.file.sites.push(TwinSite::new(kind, smallvec![OffsetIndex::word(name.name)], self.statement, name.span))
     }
 
     /// Returns the node of a name with a list of indices, which may be empty.
-    fn indexed(&mut self, label: SkeletonLabel, name: SiteId, indices: IndexList<'t>, span: Span) -> SkeletonId {
-        let IndexList { value, written: source_indices, compound } = indices;
+    fn add_indexed_node(
+        &mut self,
+        label: SkeletonLabel,
+        name: SiteId,
+        indices: IndexList<'t>,
+        span: Span,
+    ) -> SkeletonId {
+        let IndexList { value, written_indices: source_indices, compound_indices: compound } = indices;
         let length = value.len();
         if length > 0 {
             let site = TwinSite::new(SiteKind::Indices, value, self.statement, span);
-            let site = self.file.sites.push(TwinSite { written: source_indices, companion: Some(name), ..site });
+            let site =
+                self.file.sites.push(TwinSite { written_indices: source_indices, companion: Some(name), ..site });
             self.file.sites[name].companion = Some(site);
         }
-        let operands = compound.into_iter().map(|index| self.expression(index)).collect();
+        let operands = compound.into_iter().map(|index| self.reduce_expression(index)).collect();
         let (skeleton, literals) = (key_of((label, length)), SmallVec::new());
-        self.file.nodes.push(SkeletonNode { label, skeleton, name: Some(name), object: None, operands, literals })
+        self.file.nodes.push(SkeletonNode {
+            label,
+            structure_hash: skeleton,
+            name: Some(name),
+            object: None,
+            operands,
+            literals,
+        })
     }
 
-    fn node(&mut self, label: SkeletonLabel, mut operands: NodeList) -> SkeletonId {
+    fn add_node(&mut self, label: SkeletonLabel, mut operands: NodeList) -> SkeletonId {
         let nodes = &mut self.file.nodes;
         if label.is_commutative() {
-            operands.sort_by_key(|&operand| nodes[operand].skeleton);
+            operands.sort_by_key(|&operand| nodes[operand].structure_hash);
         }
-        let skeleton =
-            operands.iter().fold(key_of(label), |hash, &operand| summand(0, key_of((hash, nodes[operand].skeleton))));
-        nodes.push(SkeletonNode { label, skeleton, name: None, object: None, operands, literals: SmallVec::new() })
+        let skeleton = operands
+            .iter()
+            .fold(key_of(label), |hash, &operand| hash_contribution(0, key_of((hash, nodes[operand].structure_hash))));
+        nodes.push(SkeletonNode {
+            label,
+            structure_hash: skeleton,
+            name: None,
+            object: None,
+            operands,
+            literals: SmallVec::new(),
+        })
     }
 }
 
@@ -415,6 +450,6 @@ fn declared_bounds(shape: &ArraySpec) -> Option<IndexList<'_>> {
 }
 
 /// Returns the span from the start of one span to the end of a later one. Macros can disturb their order.
-fn covering(first: Span, last: Span) -> Span {
+fn covering_span(first: Span, last: Span) -> Span {
     Span::new(first.start, last.end.max(first.end))
 }

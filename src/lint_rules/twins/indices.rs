@@ -1,6 +1,6 @@
 //! Reduces subscripts and bounds to a base and a constant offset.
 
-use camfort_syntax::forms::{Shifted, as_reference, terms};
+use camfort_syntax::forms::{ShiftedExpression, as_reference, terms};
 use camfort_syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Name, StatementKind, Tree, UnitId};
 use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
@@ -20,7 +20,7 @@ impl NeighbourNames {
                 continue;
             };
             let Some(target) = target.as_name() else { continue };
-            let neighbour = neighbour(tree, value).filter(|index| index.name() != Some(target.name));
+            let neighbour = neighbour_index(tree, value).filter(|index| index.name() != Some(target.name));
             let recorded_neighbour = names.entry((unit, target.name)).or_insert(neighbour);
             if *recorded_neighbour != neighbour {
                 *recorded_neighbour = None;
@@ -31,9 +31,9 @@ impl NeighbourNames {
 }
 
 /// Returns the base and offset of an expression such as `i + 1` or `min(i + 1, n)`. The offset must not be zero.
-fn neighbour(tree: &Tree, value: &Expression) -> Option<OffsetIndex> {
+fn neighbour_index(tree: &Tree, value: &Expression) -> Option<OffsetIndex> {
     let shifted = |expression| {
-        let Shifted { name, offset, .. } = Shifted::new(expression);
+        let ShiftedExpression { name, offset, .. } = ShiftedExpression::new(expression);
         name.filter(|_| offset != 0).map(|name| OffsetIndex { base: IndexBase::Word(name), offset })
     };
     if let Some(call) = as_reference(value) {
@@ -50,15 +50,15 @@ fn neighbour(tree: &Tree, value: &Expression) -> Option<OffsetIndex> {
 #[derive(Default)]
 pub(super) struct IndexList<'t> {
     pub value: SiteValue,
-    pub written: SmallVec<[WrittenIndex; 3]>,
+    pub written_indices: SmallVec<[WrittenIndex; 3]>,
     /// The indices that are more complex than a scalar plus a constant. The tokens inside them are compared too.
-    pub compound: SmallVec<[&'t Expression; 2]>,
+    pub compound_indices: SmallVec<[&'t Expression; 2]>,
 }
 
 impl<'t> IndexList<'t> {
     /// Returns the subscripts of a reference in `unit`. A scalar such as `ip` is replaced by `i + 1` if the unit always
     /// assigns it that value.
-    pub(super) fn of_subscripts(items: &'t [Argument], neighbours: &NeighbourNames, unit: UnitId) -> Self {
+    pub(super) fn from_subscripts(items: &'t [Argument], neighbours: &NeighbourNames, unit: UnitId) -> Self {
         let mut list = IndexList::default();
         for item in items {
             if let ArgumentValue::Section(section) = &item.value {
@@ -73,14 +73,14 @@ impl<'t> IndexList<'t> {
                 }
                 list.value.push(index);
                 let (span, is_indirect) = (Some(subscript.span), neighbour.is_some());
-                list.written.push(WrittenIndex { span, is_bound: false, is_indirect });
+                list.written_indices.push(WrittenIndex { span, is_bound: false, is_indirect });
             }
         }
         list
     }
 
     /// Returns the bounds of an object of an ALLOCATE statement.
-    pub(super) fn of_allocation(items: &'t [Argument]) -> Self {
+    pub(super) fn from_allocation(items: &'t [Argument]) -> Self {
         let mut list = IndexList::default();
         for item in items {
             match &item.value {
@@ -100,15 +100,19 @@ impl<'t> IndexList<'t> {
     fn push_bound(&mut self, bound: Option<&'t Expression>, default: OffsetIndex) {
         let index = bound.map_or(default, |bound| self.index(bound));
         self.value.push(index);
-        self.written.push(WrittenIndex { span: bound.map(|bound| bound.span), is_bound: true, is_indirect: false });
+        self.written_indices.push(WrittenIndex {
+            span: bound.map(|bound| bound.span),
+            is_bound: true,
+            is_indirect: false,
+        });
     }
 
     fn index(&mut self, expression: &'t Expression) -> OffsetIndex {
-        let Shifted { base, name, offset } = Shifted::new(expression);
+        let ShiftedExpression { base, name, offset } = ShiftedExpression::new(expression);
         let Some(form) = base else { return OffsetIndex::constant(offset) };
         let base = name.or_else(|| scalar_component(expression)).map_or(IndexBase::Other(form), IndexBase::Word);
         if matches!(base, IndexBase::Other(_)) {
-            self.compound.push(expression);
+            self.compound_indices.push(expression);
         }
         OffsetIndex { base, offset }
     }

@@ -32,7 +32,7 @@ impl<'t> TwinMatching<'t> {
     /// Returns the matching that needs the simplest changes. In a tie, it prefers swapped loop variables and the
     /// written order of operands.
     pub(super) fn best(file: &FileFragments<'_>, names: &'t NameTable, fragments: [FragmentId; 2]) -> Self {
-        let matcher = SiteMatcher { file, names, exchange: None, reorders: false };
+        let matcher = SiteMatcher { file, names, exchange: None, reorders_operands: false };
         let sites = matcher.align(fragments);
         let forward = TwinSubstitution::new(file, names, &sites, None);
         let source_order_matching = TwinMatching { fragments, sites, forward, backward: OnceCell::new() };
@@ -40,7 +40,7 @@ impl<'t> TwinMatching<'t> {
             return source_order_matching;
         }
         let cost = |sites: &[SitePair], substitution: &TwinSubstitution<'_>| {
-            (substitution.complexity() + inconsistencies(file, sites), substitution.exchange.is_none())
+            (substitution.complexity() + inconsistency_count(file, sites), substitution.exchange.is_none())
         };
         let (mut best, mut lowest_cost) = (None, None);
         let mut consider = |sites: &[SitePair], exchange| {
@@ -58,7 +58,7 @@ impl<'t> TwinMatching<'t> {
             if !has_choices {
                 return None;
             }
-            let sites = SiteMatcher { exchange, reorders: true, ..matcher }.align(fragments);
+            let sites = SiteMatcher { exchange, reorders_operands: true, ..matcher }.align(fragments);
             (sites != source_order_matching.sites
                 && sites.iter().any(|pair| !source_order_matching.sites.contains(pair)))
             .then_some(sites)
@@ -93,11 +93,11 @@ fn has_commutative_node(file: &FileFragments<'_>, node: SkeletonId) -> bool {
 /// Returns whether two tokens are subscripts that confirm an exchange of loop variables.
 fn is_mirrored(file: &FileFragments<'_>, exchange: AxisExchange, [old, new]: SitePair) -> bool {
     let (old, new) = (&file.sites[old], &file.sites[new]);
-    old.kind == SiteKind::Indices && old.key != new.key && exchange.test(old, new) == Mirroring::Mirrored
+    old.kind == SiteKind::Indices && old.key != new.key && exchange.mirroring(old, new) == Mirroring::Mirrored
 }
 
 /// Returns the number of variable pairs that contradict a one-to-one renaming between two fragments.
-fn inconsistencies(file: &FileFragments<'_>, sites: &[SitePair]) -> usize {
+fn inconsistency_count(file: &FileFragments<'_>, sites: &[SitePair]) -> usize {
     let mut seen = SmallVec::<[[u64; 2]; 16]>::new();
     let mut count = 0;
     for &[old, new] in sites.iter().filter(|pair| file.sites[pair[0]].kind == SiteKind::Variable) {
@@ -112,11 +112,11 @@ fn inconsistencies(file: &FileFragments<'_>, sites: &[SitePair]) -> usize {
 }
 
 /// Returns the content of a fragment: a hash of all its properties on which a matching depends.
-pub(super) fn content(file: &FileFragments<'_>, fragment: FragmentId) -> u64 {
+pub(super) fn content_hash(file: &FileFragments<'_>, fragment: FragmentId) -> u64 {
     let mut hasher = FxHasher::default();
     for site in file.sites_of(fragment) {
         (site.kind, site.key).hash(&mut hasher);
-        site.written.iter().for_each(|index| index.is_bound.hash(&mut hasher));
+        site.written_indices.iter().for_each(|index| index.is_bound.hash(&mut hasher));
     }
     let fragment = &file.fragments[fragment];
     hash_node(file, fragment.root, fragment.sites.start, &mut hasher);
@@ -126,7 +126,7 @@ pub(super) fn content(file: &FileFragments<'_>, fragment: FragmentId) -> u64 {
 /// Hashes a tree with its tokens, and the distances of the tokens from the site with the index `start`.
 fn hash_node(file: &FileFragments<'_>, node: SkeletonId, start: usize, hasher: &mut FxHasher) {
     let node = &file.nodes[node];
-    (node.label, node.skeleton, node.object.is_some(), node.operands.len(), node.literals.len()).hash(hasher);
+    (node.label, node.structure_hash, node.object.is_some(), node.operands.len(), node.literals.len()).hash(hasher);
     for &site in node.name.iter().chain(&node.literals) {
         (site.index().wrapping_sub(start), file.sites[site].kind, file.sites[site].key).hash(hasher);
     }

@@ -77,7 +77,7 @@ impl Family for Twins {
             return Vec::new();
         }
         with_suspicions(file.view, &|_| true, &|_| true, &|context, suspicions| {
-            let accusations = verdict::accusations(context, suspicions);
+            let accusations = verdict::reported_suspicions(context, suspicions);
             accusations.iter().map(|accusation| report::finding(context, suspicions, accusation)).collect()
         })
     }

@@ -10,8 +10,8 @@ use smallvec::SmallVec;
 
 use super::align::SitePair;
 use super::fragment::{FileFragments, FragmentId, SkeletonLabel};
-use super::matching::{TwinMatching, content};
-use super::parts::stem;
+use super::matching::{TwinMatching, content_hash};
+use super::parts::stem_hash;
 use super::site::{SiteId, SiteKind, TwinSite, key_of};
 use super::substitution::TwinSubstitution;
 
@@ -21,7 +21,7 @@ const MAX_ELEMENTS: usize = 600;
 /// The number of statements before and after a pair of similar statements that are searched for the same changes.
 const BLOCK_RADIUS: usize = 4;
 /// The maximum distance, in statements, between two consecutive *siblings*: nearby fragments with the same structure.
-const SIBLING_DISTANCE: usize = 12;
+const MAX_SIBLING_DISTANCE: usize = 12;
 
 /// Two similar statements or terms whose tokens have been matched. In each two-element array, the earlier fragment
 /// comes first.
@@ -82,14 +82,14 @@ pub(super) struct TwinPairs<'f, 't> {
     file: &'f FileFragments<'t>,
     names: &'t NameTable,
     pairs: Vec<TwinPair>,
-    tried: IndexVec<FragmentId, TriedPartners>,
-    /// The [`content`] of each fragment that can be compared.
-    contents: IndexVec<FragmentId, Option<u64>>,
+    tried_partners: IndexVec<FragmentId, TriedPartners>,
+    /// The [`content_hash`] of each fragment that can be compared.
+    content_hashes: IndexVec<FragmentId, Option<u64>>,
     matchings: Vec<TwinMatching<'t>>,
     /// The index of the matching for each pair of contents.
-    matching_of: FxHashMap<[Option<u64>; 2], usize>,
+    matching_by_contents: FxHashMap<[Option<u64>; 2], usize>,
     /// The last fragment of each statement.
-    of_statement: IndexVec<StatementId, Option<FragmentId>>,
+    fragment_by_statement: IndexVec<StatementId, Option<FragmentId>>,
 }
 
 impl<'f, 't> TwinPairs<'f, 't> {
@@ -99,20 +99,24 @@ impl<'f, 't> TwinPairs<'f, 't> {
             file,
             names: &tree.names,
             pairs: Vec::new(),
-            tried: index_vec![SmallVec::new(); file.fragments.len()],
-            contents: file.fragments.indices().map(|id| is_comparable(file, id).then(|| content(file, id))).collect(),
+            tried_partners: index_vec![SmallVec::new(); file.fragments.len()],
+            content_hashes: file
+                .fragments
+                .indices()
+                .map(|id| is_comparable(file, id).then(|| content_hash(file, id)))
+                .collect(),
             matchings: Vec::new(),
-            matching_of: FxHashMap::default(),
-            of_statement: index_vec![None; tree.statements.len()],
+            matching_by_contents: FxHashMap::default(),
+            fragment_by_statement: index_vec![None; tree.statements.len()],
         };
         let mut earlier: FxHashMap<u64, SmallVec<[FragmentId; 4]>> = FxHashMap::default();
         for (id, fragment) in file.fragments.iter_enumerated() {
-            pairs.of_statement[fragment.statement] = Some(id);
-            if pairs.contents[id].is_none() {
+            pairs.fragment_by_statement[fragment.statement] = Some(id);
+            if pairs.content_hashes[id].is_none() {
                 continue;
             }
-            for (class, (key, partners)) in pairs.classes(id).into_iter().enumerate() {
-                let members = earlier.entry(key_of((class, key, fragment.sum))).or_default();
+            for (class, (key, partners)) in pairs.bucket_keys(id).into_iter().enumerate() {
+                let members = earlier.entry(key_of((class, key, fragment.sum_start))).or_default();
                 for (rank, &partner) in members.iter().rev().take(partners).enumerate() {
                     if is_selected(fragment.statement) || is_selected(file.fragments[partner].statement) {
                         pairs.try_pair([partner, id], Some(rank).filter(|_| class == 0 && rank < 2));
@@ -130,9 +134,9 @@ impl<'f, 't> TwinPairs<'f, 't> {
     /// Returns the keys of the hash buckets in which a fragment looks for similar fragments, each with the number of
     /// recent members to try. A bucket groups fragments by structure, by similar first names, by both, or only by the
     /// kind of statement.
-    fn classes(&self, fragment: FragmentId) -> [(u64, usize); 5] {
+    fn bucket_keys(&self, fragment: FragmentId) -> [(u64, usize); 5] {
         let (root, sites) = (self.file.root(fragment), self.file.sites_of(fragment));
-        let stem = |site: &TwinSite<'_>| site.value[0].name().map(|name| stem(self.names.text(name)));
+        let stem = |site: &TwinSite<'_>| site.value[0].name().map(|name| stem_hash(self.names.text(name)));
         let names = || sites.iter().filter(|site| matches!(site.kind, SiteKind::Variable | SiteKind::Procedure));
         // The first name that is not the object of a component.
         let next_is_component = names().skip(1).map(|site| !site.object.is_empty()).chain([false]);
@@ -140,9 +144,9 @@ impl<'f, 't> TwinPairs<'f, 't> {
         let stems_hash = names().fold(0_u64, |sum, site| sum.wrapping_add(key_of(stem(site))));
         let inexact = usize::from(root.label == SkeletonLabel::Assignment);
         [
-            (root.skeleton, 3),
-            (key_of((root.skeleton, first)), 2),
-            (key_of((root.skeleton, stems_hash)), 2),
+            (root.structure_hash, 3),
+            (key_of((root.structure_hash, first)), 2),
+            (key_of((root.structure_hash, stems_hash)), 2),
             (key_of((root.label, first)), inexact),
             (key_of(root.label), inexact),
         ]
@@ -154,13 +158,13 @@ impl<'f, 't> TwinPairs<'f, 't> {
 
     /// Returns the two fragments that lie `step` statements after the given two fragments, or before them if `step` is
     /// negative. Returns `None` if `step` is as large as the distance between the given fragments.
-    fn beside(&self, fragments: [FragmentId; 2], step: isize) -> Option<[FragmentId; 2]> {
+    fn shifted_pair(&self, fragments: [FragmentId; 2], step: isize) -> Option<[FragmentId; 2]> {
         if step.unsigned_abs() >= self.distance(fragments) {
             return None;
         }
         let shifted_fragment = |fragment: FragmentId| {
             let statement = self.file.fragments[fragment].statement.index().checked_add_signed(step)?;
-            *self.of_statement.raw.get(statement)?
+            *self.fragment_by_statement.raw.get(statement)?
         };
         Some([shifted_fragment(fragments[0])?, shifted_fragment(fragments[1])?])
     }
@@ -170,15 +174,16 @@ impl<'f, 't> TwinPairs<'f, 't> {
     fn grow(&mut self, seed: usize) {
         let TwinPair { fragments, matching, .. } = self.pairs[seed];
         let substitution = &self.matchings[matching].forward;
-        let is_convincing = substitution.mirrored > 0 || substitution.renamings > substitution.unrelated;
-        if !is_convincing || substitution.unrelated > 1 || self.file.fragments[fragments[0]].sites.len() < 4 {
+        let is_convincing =
+            substitution.mirrored_count > 0 || substitution.renaming_count > substitution.unrelated_count;
+        if !is_convincing || substitution.unrelated_count > 1 || self.file.fragments[fragments[0]].sites.len() < 4 {
             return;
         }
         for direction in [-1, 1] {
             for step in (1..=BLOCK_RADIUS as isize).map(|step| direction * step) {
-                let Some(neighbours) = self.beside(fragments, step) else { continue };
-                let [earlier, later] = neighbours.map(|fragment| self.file.root(fragment).skeleton);
-                if earlier != later || neighbours.iter().any(|&fragment| self.contents[fragment].is_none()) {
+                let Some(neighbours) = self.shifted_pair(fragments, step) else { continue };
+                let [earlier, later] = neighbours.map(|fragment| self.file.root(fragment).structure_hash);
+                if earlier != later || neighbours.iter().any(|&fragment| self.content_hashes[fragment].is_none()) {
                     break;
                 }
                 self.try_pair(neighbours, None);
@@ -195,26 +200,28 @@ impl<'f, 't> TwinPairs<'f, 't> {
         let [earlier, later] = fragments.map(|fragment| &self.file.fragments[fragment]);
         let (shorter, longer) =
             (earlier.sites.len().min(later.sites.len()), earlier.sites.len().max(later.sites.len()));
-        let sibling_rank = rank.filter(|_| self.distance(fragments) <= SIBLING_DISTANCE && earlier.unit == later.unit);
+        let sibling_rank =
+            rank.filter(|_| self.distance(fragments) <= MAX_SIBLING_DISTANCE && earlier.unit == later.unit);
         let mut index = None;
         if 3 * shorter >= longer {
-            let matching = *self.matching_of.entry(fragments.map(|id| self.contents[id])).or_insert_with(|| {
-                self.matchings.push(TwinMatching::best(self.file, self.names, fragments));
-                self.matchings.len() - 1
-            });
+            let matching =
+                *self.matching_by_contents.entry(fragments.map(|id| self.content_hashes[id])).or_insert_with(|| {
+                    self.matchings.push(TwinMatching::best(self.file, self.names, fragments));
+                    self.matchings.len() - 1
+                });
             let TwinMatching { sites, forward, .. } = &self.matchings[matching];
-            let is_similar = 4 * sites.len() >= 3 * shorter && 4 * forward.dissimilar <= sites.len() + 1;
+            let is_similar = 4 * sites.len() >= 3 * shorter && 4 * forward.dissimilar_count <= sites.len() + 1;
             if is_similar || sibling_rank.is_some() {
                 index = Some(self.pairs.len() as u32);
                 self.pairs.push(TwinPair { fragments, matching, sibling_rank });
             }
         }
-        self.tried[fragments[1]].push((fragments[0], index));
+        self.tried_partners[fragments[1]].push((fragments[0], index));
     }
 
     /// Returns `None` if two fragments have not been tried, and otherwise the index of their pair if they are alike.
     fn outcome(&self, [earlier, later]: [FragmentId; 2]) -> Option<Option<u32>> {
-        self.tried[later].iter().find(|(partner, _)| *partner == earlier).map(|&(_, index)| index)
+        self.tried_partners[later].iter().find(|(partner, _)| *partner == earlier).map(|&(_, index)| index)
     }
 
     /// Returns two comparisons for each pair, one with each fragment as the original. The comparisons `2n` and `2n + 1`
@@ -251,11 +258,13 @@ impl<'f, 't> TwinPairs<'f, 't> {
         let (substitution, radius) = (&self.matchings[pair.matching].forward, BLOCK_RADIUS as isize);
         let mut block = SmallVec::new();
         for step in (-radius..0).chain(1..radius + 1) {
-            let Some(index) = self.beside(pair.fragments, step).and_then(|neighbours| self.outcome(neighbours)?) else {
+            let Some(index) =
+                self.shifted_pair(pair.fragments, step).and_then(|neighbours| self.outcome(neighbours)?)
+            else {
                 continue;
             };
             let neighbour_substitution = &self.matchings[self.pairs[index as usize].matching].forward;
-            if neighbour_substitution.dissimilar <= 1
+            if neighbour_substitution.dissimilar_count <= 1
                 && (substitution.sites.is_empty()
                     || substitution.overlaps(neighbour_substitution)
                     || self.is_loop(pair))

@@ -33,8 +33,8 @@ impl<'t> NameChange<'t> {
             }
         }
         // `udx` to `vdy` changes only letters of axes, and `xx` to `yy` changes one letter throughout.
-        if let Some(axes) = changes.first().and_then(|first| first.axes())
-            && changes.iter().all(|change| change.axes().is_some())
+        if let Some(axes) = changes.first().and_then(|first| first.to_axis_change())
+            && changes.iter().all(|change| change.to_axis_change().is_some())
         {
             changes.push(axes);
         } else if changes.len() != 1 {
@@ -45,14 +45,14 @@ impl<'t> NameChange<'t> {
     }
 
     /// Returns the change of names that matches a change of a one-digit constant: `x1` to `x2` for `x(1)` to `x(2)`.
-    pub(super) fn of_digits(old: i64, new: i64) -> Option<Self> {
+    pub(super) fn from_digits(old: i64, new: i64) -> Option<Self> {
         let digit = |value| usize::try_from(value).ok().and_then(|position| "0123456789".get(position..=position));
         Some(NameChange::Part(digit(old)?, digit(new)?))
     }
 
     /// Returns the corresponding `Axes` change if this change replaces the letter of one axis with the letter of
     /// another, such as `x` with `y`.
-    fn axes(self) -> Option<Self> {
+    fn to_axis_change(self) -> Option<Self> {
         let NameChange::Part(from, to) = self else { return None };
         let (&[from], &[to]) = (from.as_bytes(), to.as_bytes()) else { return None };
         let axis = |letters: &[u8; 3], letter| letters.iter().position(|&axis_letter| axis_letter == letter);
@@ -155,7 +155,7 @@ pub(super) fn likeness(old: &str, new: &str) -> u32 {
 
 /// Returns a hash of a name that does not distinguish digits or axis letters, so that `dudx` and `dvdy` have the same
 /// hash.
-pub(super) fn stem(name: &str) -> u64 {
+pub(super) fn stem_hash(name: &str) -> u64 {
     let is_variable = |letter: u8| matches!(letter, b'0'..=b'9' | b'i'..=b'k' | b'u'..=b'z');
     name.bytes().fold(0, |hash: u64, letter| {
         hash.wrapping_mul(131).wrapping_add(if is_variable(letter) { 1 } else { letter.into() })

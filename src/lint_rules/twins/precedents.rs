@@ -25,7 +25,7 @@ pub(super) struct PrecedentOutcome {
     pub key: u64,
     /// The number of statements that make this replacement.
     pub count: u32,
-    latest: StatementId,
+    last_statement: StatementId,
 }
 
 /// For each original value and each `SubstitutionCause`, the values that replace the original value in the file's
@@ -81,10 +81,10 @@ impl TwinPrecedents {
             for &index in indices {
                 let outcomes = &mut self.outcomes[index as usize];
                 if let Some(outcome) = outcomes.iter_mut().find(|outcome| outcome.key == key) {
-                    outcome.count += u32::from(outcome.latest != statement);
-                    outcome.latest = statement;
+                    outcome.count += u32::from(outcome.last_statement != statement);
+                    outcome.last_statement = statement;
                 } else if outcomes.len() < MAX_OUTCOMES {
-                    outcomes.push(PrecedentOutcome { example: copy, key, count: 1, latest: statement });
+                    outcomes.push(PrecedentOutcome { example: copy, key, count: 1, last_statement: statement });
                 }
             }
         }
@@ -142,10 +142,10 @@ fn causes(
     comparison: &TwinComparison<'_, '_>,
 ) -> SmallVec<[SubstitutionCause; 5]> {
     let substitution = comparison.substitution;
-    let mut causes = if substitution.dissimilar <= 2 { substitution.causes() } else { SmallVec::new() };
+    let mut causes = if substitution.dissimilar_count <= 2 { substitution.causes() } else { SmallVec::new() };
     let block = comparison.block.iter().map(|&index| comparisons[index].substitution);
-    if (substitution.renamings == 0 || file.root(comparison.copy).label == SkeletonLabel::Loop)
-        && let Some(best) = block.max_by_key(|neighbour| neighbour.renamings - neighbour.unrelated)
+    if (substitution.renaming_count == 0 || file.root(comparison.copy).label == SkeletonLabel::Loop)
+        && let Some(best) = block.max_by_key(|neighbour| neighbour.renaming_count - neighbour.unrelated_count)
     {
         for cause in best.causes() {
             if !causes.contains(&cause) {

@@ -5,21 +5,21 @@ use camfort_semantics::names::{Shape, Symbol, SymbolKind};
 use camfort_syntax::{Name, StatementKind};
 
 use super::context::TwinContext;
-use super::correction::nearest_first;
+use super::correction::sites_nearest_first;
 use super::fragment::SkeletonLabel;
 use super::site::{IndexBase, SiteKind, TwinSite, key_of};
 use super::suspicion::TwinSuspicion;
-use super::verdict::Accusation;
+use super::verdict::ReportedSuspicion;
 
 /// Returns whether the correction is the only likely one, and leaves the statement valid. A finding that is only a note
 /// is too uncertain to change the code.
-pub(super) fn is_replaceable(context: &TwinContext<'_, '_>, accusation: &Accusation<'_>) -> bool {
+pub(super) fn is_replaceable(context: &TwinContext<'_, '_>, accusation: &ReportedSuspicion<'_>) -> bool {
     let (suspicion, suspect) = (accusation.suspicion, context.site(accusation.suspicion.suspect));
     if !accusation.reasons.is_empty() || accusation.is_contested || context.tree.is_from_macro(suspect.statement) {
         return false;
     }
     let is_shape = context.file.root(context.file.owners[suspicion.suspect]).label == SkeletonLabel::Shape;
-    let statement = context.tree.statements[suspect.statement].kind.executed();
+    let statement = context.tree.statements[suspect.statement].kind.executed_statement();
     match suspect.kind {
         SiteKind::Variable => {
             let mut names = suspicion.corrections(context).map(|(_, old, new)| old.name().zip(new.name()));
@@ -42,7 +42,7 @@ fn has_known_indices(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -
     let scope = |site: &TwinSite<'_>| context.resolved.scope_of(site.statement);
     let is_in_scope = |base| {
         matches!(base, IndexBase::Zero | IndexBase::Omitted)
-            || nearest_first(context, suspicion)
+            || sites_nearest_first(context, suspicion)
                 .find(|site| site.value.iter().any(|index| index.base == base))
                 .is_some_and(|site| scope(site) == scope(suspect))
     };
@@ -54,13 +54,14 @@ fn has_known_indices(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -
 /// Returns whether two variables or components have the same type, kind and attributes, so that one is valid wherever
 /// the other is. Their constant bounds must agree too, unless `site` refers to a single element.
 fn is_declared_alike(context: &TwinContext<'_, '_>, site: &TwinSite<'_>, (old, new): (Name, Name)) -> bool {
-    let is_element = site.companion.is_some_and(|list| context.site(list).written.iter().all(|index| !index.is_bound));
+    let is_element =
+        site.companion.is_some_and(|list| context.site(list).written_indices.iter().all(|index| !index.is_bound));
     let conforms = |old: &Option<Shape>, new: &Option<Shape>| {
         is_element || old.as_ref().map(|shape| &shape.bounds) == new.as_ref().map(|shape| &shape.bounds)
     };
     if !site.object.is_empty() {
         let Some((old, new)) = context.component(site, old).zip(context.component(site, new)) else { return false };
-        return (old.type_, old.properties) == (new.type_, new.properties) && conforms(&old.shape, &new.shape);
+        return (old.type_, old.attributes) == (new.type_, new.attributes) && conforms(&old.shape, &new.shape);
     }
     let symbol = |name| Some(context.resolved.symbol(context.resolved.symbol_at(site.statement, name)?));
     let Some((old, new)) = symbol(old).zip(symbol(new)) else { return false };

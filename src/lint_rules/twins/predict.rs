@@ -98,7 +98,7 @@ pub(super) struct SitePredictor<'c, 't> {
     block: TwinSubstitution<'t>,
     exchange: Option<AxisExchange>,
     /// For each change and name, the resulting names that occur in the file.
-    renamed: FxHashMap<(NameChange<'t>, Name), SmallVec<[Name; 2]>>,
+    renamings: FxHashMap<(NameChange<'t>, Name), SmallVec<[Name; 2]>>,
 }
 
 impl<'c, 't> SitePredictor<'c, 't> {
@@ -108,7 +108,7 @@ impl<'c, 't> SitePredictor<'c, 't> {
             comparison: 0,
             block: TwinSubstitution::default(),
             exchange: None,
-            renamed: FxHashMap::default(),
+            renamings: FxHashMap::default(),
         }
     }
 
@@ -205,9 +205,9 @@ impl<'c, 't> SitePredictor<'c, 't> {
             let moves = |value: &SiteValue| {
                 value.iter().zip(&model.value).any(|(new, old)| new != old && exchange.partner(*old).is_some())
             };
-            let transposed: SiteValue = exchange.transposed(model, copy).collect();
+            let transposed: SiteValue = exchange.transposed_indices(model, copy).collect();
             if moves(&transposed) || transposed != copy.value {
-                prediction.add(&transposed, PredictionSource::Transposition, substitution.mirrored + 1);
+                prediction.add(&transposed, PredictionSource::Transposition, substitution.mirrored_count + 1);
             }
         }
         let mut changed =
@@ -234,7 +234,7 @@ impl<'c, 't> SitePredictor<'c, 't> {
         }
         let own_changes = LazyCell::new(|| match (old.name(), new.name()) {
             (Some(old), Some(new)) if old != new => NameChange::between(names.text(old), names.text(new)),
-            (None, None) if old != new => NameChange::of_digits(old.offset, new.offset).into_iter().collect(),
+            (None, None) if old != new => NameChange::from_digits(old.offset, new.offset).into_iter().collect(),
             _ => SmallVec::new(),
         });
         let name = old.name().filter(|_| kind != SiteKind::Number).map(|name| (name, names.text(name)));
@@ -273,7 +273,7 @@ impl<'c, 't> SitePredictor<'c, 't> {
                     add(OffsetIndex::constant(constant), source, count, own_changes.contains(&part));
                 }
                 let Some((name, text)) = name.filter(|(_, text)| part.may_apply(text)) else { continue };
-                let results = self.renamed.entry((part, name)).or_insert_with(|| {
+                let results = self.renamings.entry((part, name)).or_insert_with(|| {
                     let mut results = SmallVec::new();
                     part.apply(text, &mut |result| results.extend(names.get(result)));
                     results

@@ -4,13 +4,13 @@ use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::{Finding, Rule};
 
 use super::context::TwinContext;
-use super::correction::{corrected, spelling};
+use super::correction::{corrected_text, spelling};
 use super::preconditions::is_replaceable;
 use super::predict::{PredictionSource, expected_exchange};
 use super::rules::{ODD_ONE_OUT, TWIN_NAME_NOT_RENAMED, TWIN_OFFSET_DIFFERS, TWIN_RANGE_DIFFERS};
 use super::site::{SiteId, SiteKind, TwinSite};
 use super::suspicion::{FileSuspicions, TwinSuspicion};
-use super::verdict::Accusation;
+use super::verdict::ReportedSuspicion;
 
 /// The maximum number of changes that a remark lists.
 const MAX_LISTED_CHANGES: usize = 3;
@@ -28,28 +28,28 @@ struct SlipWording {
 pub(super) fn finding(
     context: &TwinContext<'_, '_>,
     suspicions: &FileSuspicions,
-    accusation: &Accusation<'_>,
+    accusation: &ReportedSuspicion<'_>,
 ) -> Finding {
     let suspicion = accusation.suspicion;
     let (suspect, wording) = (context.site(suspicion.suspect), wording(context, suspicions, suspicion));
     let statement = context.location(context.tree.statements[suspect.statement].span);
-    let message = format!("'{}' {}", quoted(context, suspicion, suspicion.suspect), wording.fault);
+    let message = format!("'{}' {}", quoted_text(context, suspicion, suspicion.suspect), wording.fault);
     let mut finding = Finding::new(wording.rule, statement, message);
-    subjects(context, suspect).iter().for_each(|name| finding.concerns(name));
+    subjects(context, suspect).iter().for_each(|name| finding.add_subject(name));
     let blamed_sites = wrong_sites(context, suspicion);
     for &site in &blamed_sites {
         finding.blame(context.location(context.site(site).span), wording.suspect_label);
     }
     finding.cite(context.location(context.site(suspicion.model).span), wording.model_label);
-    evidence(context, suspicion).into_iter().for_each(|remark| finding.remark(remark));
-    accusation.reasons.iter().for_each(|reason| finding.lower(reason.clone()));
+    evidence(context, suspicion).into_iter().for_each(|remark| finding.add_remark(remark));
+    accusation.reasons.iter().for_each(|reason| finding.lower_severity(reason.clone()));
     if accusation.is_undecided {
-        finding.remark("The code does not show which of the two twins is wrong");
-    } else if let Some(replacement) = corrected(context, suspicion) {
+        finding.add_remark("The code does not show which of the two twins is wrong");
+    } else if let Some(replacement) = corrected_text(context, suspicion) {
         if blamed_sites.len() == 1 && is_replaceable(context, accusation) {
-            finding.replace(context.location(suspect.span), replacement);
+            finding.propose_replacement(context.location(suspect.span), replacement);
         } else {
-            finding.help(format!("use '{replacement}'"));
+            finding.set_help(format!("use '{replacement}'"));
         }
     }
     finding
@@ -129,7 +129,7 @@ fn evidence(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Vec<Str
     let comparison = &context.comparisons[suspicion.comparison];
     let changes = comparison.substitution.sites.iter().map(|(change, _)| comparison.own_sites(change.sites));
     let describe = |sites: [SiteId; 2]| {
-        let [old, new] = sites.map(|site| quoted(context, suspicion, site));
+        let [old, new] = sites.map(|site| quoted_text(context, suspicion, site));
         // A number may be the value of a macro such as `__LINE__`, which is the same in the source.
         let site = context.site(sites[0]);
         let may_be_macro = site.kind == SiteKind::Number && context.tree.is_from_macro(site.statement);
@@ -153,9 +153,9 @@ fn evidence(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Vec<Str
 
 /// Returns the source text of a token for a message. Indices that cannot be quoted are represented by their array or
 /// loop variable.
-fn quoted(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, id: SiteId) -> String {
+fn quoted_text(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, id: SiteId) -> String {
     let site = context.site(id);
-    context.verbatim(site.statement, site.span).unwrap_or_else(|| {
+    context.verbatim_text(site.statement, site.span).unwrap_or_else(|| {
         let name = site.companion.filter(|_| site.kind == SiteKind::Indices).unwrap_or(id);
         spelling(context, suspicion, context.site(name).value[0])
     })

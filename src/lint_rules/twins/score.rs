@@ -65,7 +65,7 @@ mod tests {
             for (index, &(ClueTest::AtLeast(clue, limit) | ClueTest::Below(clue, limit))) in all_tests().enumerate() {
                 let choice = key_of((seed, index)) as usize % 8;
                 if let Some(count) = [usize::from(limit) - 1, limit.into(), 0, usize::MAX].get(choice) {
-                    clues.count(clue, *count);
+                    clues.set_count(clue, *count);
                 }
             }
             let is_satisfied = |test: &ClueTest| match *test {

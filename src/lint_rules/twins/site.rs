@@ -59,7 +59,7 @@ pub(super) fn key_of(value: impl Hash) -> u64 {
 
 /// Returns the amount that a token at `position` adds to the hash of its reference or statement. These hashes are sums,
 /// so the hash after a correction can be computed from the hash before it.
-pub(super) fn summand(position: usize, key: u64) -> u64 {
+pub(super) fn hash_contribution(position: usize, key: u64) -> u64 {
     key_of((position, key, key >> 32))
 }
 
@@ -108,7 +108,7 @@ pub(super) struct TwinSite<'t> {
     /// The location of the token. For subscripts, it includes the name of the array.
     pub span: Span,
     /// For a list of indices, how each element of `value` is written.
-    pub written: SmallVec<[WrittenIndex; 3]>,
+    pub written_indices: SmallVec<[WrittenIndex; 3]>,
     /// For a name, the token of its indices. For a list of indices, the token of its name.
     pub companion: Option<SiteId>,
     /// If the token is the name of a component, the parts of the reference before it: `a(i)` in `a(i)%b`.
@@ -125,7 +125,7 @@ impl TwinSite<'_> {
             key,
             statement,
             span,
-            written: SmallVec::new(),
+            written_indices: SmallVec::new(),
             companion: None,
             object: &[],
             reference,

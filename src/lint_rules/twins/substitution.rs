@@ -15,7 +15,7 @@ const MAX_CAUSES: [usize; 2] = [3, 2];
 /// Distinct items in the order of their first occurrence, each with its number of occurrences.
 pub(super) type ChangeCounts<T> = Vec<(T, usize)>;
 
-fn count<T: PartialEq>(items: &mut ChangeCounts<T>, item: T) {
+fn count_change<T: PartialEq>(items: &mut ChangeCounts<T>, item: T) {
     match items.iter_mut().find(|(counted_item, _)| *counted_item == item) {
         Some((_, count)) => *count += 1,
         None => items.push((item, 1)),
@@ -57,15 +57,15 @@ pub(super) struct TwinSubstitution<'t> {
     pub parts: ChangeCounts<NameChange<'t>>,
     pub exchange: Option<AxisExchange>,
     /// The number of array references that confirm the swap of loop variables in `exchange`.
-    pub mirrored: usize,
+    pub mirrored_count: usize,
     /// The number of array references that contradict the swap of loop variables in `exchange`.
-    pub contradicted: usize,
+    pub contradicted_count: usize,
     /// The number of distinct renamings.
-    pub renamings: usize,
+    pub renaming_count: usize,
     /// The number of renamings that share no change with another renaming, and that change more than axis letters.
-    pub unrelated: usize,
+    pub unrelated_count: usize,
     /// The number of unrelated renamings whose old and new names have little in common.
-    pub dissimilar: usize,
+    pub dissimilar_count: usize,
 }
 
 impl<'t> TwinSubstitution<'t> {
@@ -80,22 +80,22 @@ impl<'t> TwinSubstitution<'t> {
         let mut renamings = SmallVec::<[_; 8]>::new();
         for &sites in pairs {
             let [old, new] = sites.map(|site| &file.sites[site]);
-            match exchange.filter(|_| old.kind == SiteKind::Indices).map(|exchange| exchange.test(old, new)) {
-                Some(Mirroring::Mirrored) => learned.mirrored += 1,
-                Some(Mirroring::Contradicted) => learned.contradicted += 1,
+            match exchange.filter(|_| old.kind == SiteKind::Indices).map(|exchange| exchange.mirroring(old, new)) {
+                Some(Mirroring::Mirrored) => learned.mirrored_count += 1,
+                Some(Mirroring::Contradicted) => learned.contradicted_count += 1,
                 Some(Mirroring::Neutral) | None => {}
             }
             if old.key == new.key {
                 continue;
             }
             if old.kind != SiteKind::Text {
-                count(&mut learned.sites, SiteChange { keys: [old.key, new.key], sites });
+                count_change(&mut learned.sites, SiteChange { keys: [old.key, new.key], sites });
             }
             for (&from, &to) in old.value.iter().zip(&new.value).filter(|(from, to)| from != to) {
                 if exchange.is_some_and(|exchange| exchange.partner(from).is_some()) {
                     continue;
                 }
-                count(&mut learned.elements, [from, to]);
+                count_change(&mut learned.elements, [from, to]);
                 if let (Some(from), Some(to)) = (from.name(), to.name())
                     && from != to
                     && old.kind != SiteKind::Number
@@ -120,12 +120,12 @@ impl<'t> TwinSubstitution<'t> {
 
     fn learn_parts(&mut self, renamings: &[([&'t str; 2], SiteKind)]) {
         let changes: SmallVec<[_; 8]> = renamings.iter().map(|([old, new], _)| NameChange::between(old, new)).collect();
-        changes.iter().flatten().for_each(|&change| count(&mut self.parts, change));
+        changes.iter().flatten().for_each(|&change| count_change(&mut self.parts, change));
         for ([old, new], _) in
             self.elements.iter().filter(|(pair, _)| pair.iter().all(|index| index.base == IndexBase::Zero))
         {
-            if let Some(digits) = NameChange::of_digits(old.offset, new.offset) {
-                count(&mut self.parts, digits);
+            if let Some(digits) = NameChange::from_digits(old.offset, new.offset) {
+                count_change(&mut self.parts, digits);
             }
         }
         for (([old, new], _), changes) in
@@ -135,9 +135,9 @@ impl<'t> TwinSubstitution<'t> {
                 matches!(change, NameChange::Axes(..)) || self.parts.iter().any(|part| part.0 == *change && part.1 > 1)
             };
             let is_unrelated = !changes.iter().any(is_related);
-            self.renamings += 1;
-            self.unrelated += usize::from(is_unrelated);
-            self.dissimilar += usize::from(is_unrelated && likeness(old, new) == 0);
+            self.renaming_count += 1;
+            self.unrelated_count += usize::from(is_unrelated);
+            self.dissimilar_count += usize::from(is_unrelated && likeness(old, new) == 0);
         }
     }
 
@@ -162,9 +162,9 @@ impl<'t> TwinSubstitution<'t> {
 
     /// Adds the changes of another substitution, counting each of them once.
     pub(super) fn merge(&mut self, other: &Self) {
-        other.sites.iter().for_each(|&(change, _)| count(&mut self.sites, change));
-        other.elements.iter().for_each(|&(change, _)| count(&mut self.elements, change));
-        other.parts.iter().for_each(|&(change, _)| count(&mut self.parts, change));
+        other.sites.iter().for_each(|&(change, _)| count_change(&mut self.sites, change));
+        other.elements.iter().for_each(|&(change, _)| count_change(&mut self.elements, change));
+        other.parts.iter().for_each(|&(change, _)| count_change(&mut self.parts, change));
     }
 
     /// Whether two substitutions have a change in common.
@@ -177,7 +177,7 @@ impl<'t> TwinSubstitution<'t> {
     /// Returns the complexity of the substitution, as the length of its description. The best alignment has the lowest
     /// complexity.
     pub(super) fn complexity(&self) -> usize {
-        self.elements.len() + self.unrelated + self.dissimilar + 2 * self.contradicted
+        self.elements.len() + self.unrelated_count + self.dissimilar_count + 2 * self.contradicted_count
     }
 
     /// Returns the changes that characterise this substitution: the first few changes of whole tokens, and the most

@@ -26,15 +26,15 @@ pub(super) struct TwinSuspicion {
     pub model: SiteId,
     pub support: PredictionSupport,
     /// The number of other tokens at which the copy in `comparison` also keeps the original's value.
-    pub kept_beside: usize,
+    pub other_unchanged_sites: usize,
     /// The number of comparisons that raise the suspicion.
-    pub proposers: usize,
+    pub proposing_comparisons: usize,
 }
 
 impl TwinSuspicion {
     /// Returns whether the suspect token is unchanged from the original statement, although the other changes between
     /// the two statements predict a different value.
-    fn is_plain(&self, context: &TwinContext<'_, '_>) -> bool {
+    fn is_missed_edit(&self, context: &TwinContext<'_, '_>) -> bool {
         self.support.is_direct() && context.site(self.suspect).key == context.site(self.model).key
     }
 
@@ -50,19 +50,19 @@ impl TwinSuspicion {
 
     /// Whether the expected value changes a bound of a loop, section, declaration or allocation.
     pub(super) fn corrects_bound(&self, context: &TwinContext<'_, '_>) -> bool {
-        let source_indices = &context.site(self.suspect).written;
+        let source_indices = &context.site(self.suspect).written_indices;
         self.corrections(context).any(|(position, ..)| source_indices.get(position).is_some_and(|index| index.is_bound))
     }
 
     /// Returns the keys under which similar suspicions are counted, because a deviation that recurs is probably
     /// deliberate. Suspicions are similar if they have the same correction, or concern the same position in the same
     /// formula in one unit.
-    pub(super) fn habits(&self, context: &TwinContext<'_, '_>) -> [Option<u64>; 2] {
+    pub(super) fn recurrence_keys(&self, context: &TwinContext<'_, '_>) -> [Option<u64>; 2] {
         let correction = [context.site(self.suspect).key, self.expected.as_ref().map_or(0, key_of)];
         let copy = context.comparisons[self.comparison].copy;
         let position = self.suspect.index() - context.file.fragments[copy].sites.start;
-        let formula_position = (context.unit_of(self.suspect), context.file.root(copy).skeleton, position);
-        [Some(key_of(correction)), self.is_plain(context).then(|| key_of(formula_position))]
+        let formula_position = (context.unit_of(self.suspect), context.file.root(copy).structure_hash, position);
+        [Some(key_of(correction)), self.is_missed_edit(context).then(|| key_of(formula_position))]
     }
 }
 
@@ -70,10 +70,10 @@ impl TwinSuspicion {
 #[derive(Clone, Copy, Default, Debug)]
 pub(super) struct SiteRecord {
     /// The number of twins that have the same value at this token, although they differ at other tokens.
-    pub kept: usize,
+    pub unchanged: usize,
     /// The number of siblings (nearby fragments with the same structure) that have the same value at this token. The
     /// next field counts the siblings with a different value.
-    pub kept_by_siblings: usize,
+    pub unchanged_by_siblings: usize,
     pub changed_by_siblings: usize,
     /// The number of twins that correctly predict the token's value.
     pub explained: usize,
@@ -88,18 +88,24 @@ pub(super) struct FileSuspicions {
     pub suspicions: Vec<TwinSuspicion>,
     pub records: IndexVec<SiteId, SiteRecord>,
     /// For each comparison, the number of values that the copied statement does not change as predicted.
-    pub faults: Vec<usize>,
-    /// The number of suspicions for each key from [`TwinSuspicion::habits`], which groups similar suspicions.
-    pub habits: FxHashMap<u64, usize>,
+    pub fault_counts: Vec<usize>,
+    /// The number of suspicions for each key from [`TwinSuspicion::recurrence_keys`], which groups similar suspicions.
+    pub recurrence_counts: FxHashMap<u64, usize>,
     /// The statements that leave a value unchanged although the comparison with their twin predicts a change, in
     /// ascending order.
-    pub irregular: Vec<StatementId>,
+    pub irregular_statements: Vec<StatementId>,
 }
 
 impl FileSuspicions {
     pub(super) fn new(context: &TwinContext<'_, '_>) -> Self {
         let (suspicions, faults, habits, irregular) = Default::default();
-        let mut result = FileSuspicions { suspicions, records: site_records(context), faults, habits, irregular };
+        let mut result = FileSuspicions {
+            suspicions,
+            records: site_records(context),
+            fault_counts: faults,
+            recurrence_counts: habits,
+            irregular_statements: irregular,
+        };
         let (mut predictor, mut suspicion_indices) = (SitePredictor::new(context), FxHashMap::default());
         // Most patterns occur once, so their predictions are kept only until their last use.
         let mut last_uses = vec![0; context.comparisons.len()];
@@ -119,15 +125,16 @@ impl FileSuspicions {
         }
         for suspicion in &result.suspicions {
             result.records[suspicion.suspect].suspicions += 1;
-            for habit in suspicion.habits(context).into_iter().flatten() {
-                *result.habits.entry(habit).or_default() += 1;
+            for habit in suspicion.recurrence_keys(context).into_iter().flatten() {
+                *result.recurrence_counts.entry(habit).or_default() += 1;
             }
         }
         let mut is_irregular = index_vec![false; context.tree.statements.len()];
-        for suspicion in result.suspicions.iter().filter(|suspicion| suspicion.is_plain(context)) {
+        for suspicion in result.suspicions.iter().filter(|suspicion| suspicion.is_missed_edit(context)) {
             is_irregular[context.site(suspicion.suspect).statement] = true;
         }
-        result.irregular = context.tree.statements.indices().filter(|&statement| is_irregular[statement]).collect();
+        result.irregular_statements =
+            context.tree.statements.indices().filter(|&statement| is_irregular[statement]).collect();
         result
     }
 
@@ -141,7 +148,7 @@ impl FileSuspicions {
         let Some(existing) = self.suspicions.get_mut(index) else { return self.suspicions.push(suspicion) };
         let strength = |suspicion: &TwinSuspicion| {
             let comparison = &context.comparisons[suspicion.comparison];
-            let penalty = self.faults[suspicion.comparison].max(1) + comparison.substitution.unrelated;
+            let penalty = self.fault_counts[suspicion.comparison].max(1) + comparison.substitution.unrelated_count;
             let is_unchanged = context.site(suspicion.model).key == context.site(suspicion.suspect).key;
             (
                 is_unchanged,
@@ -149,11 +156,11 @@ impl FileSuspicions {
                 Reverse(comparison.distance),
             )
         };
-        let proposers = existing.proposers + 1;
+        let proposers = existing.proposing_comparisons + 1;
         if strength(&suspicion) > strength(existing) {
             *existing = suspicion;
         }
-        existing.proposers = proposers;
+        existing.proposing_comparisons = proposers;
     }
 
     /// Returns the suspicions that one comparison raises, and records how many of its predictions fail and which tokens
@@ -172,7 +179,7 @@ impl FileSuspicions {
                 self.records[suspect].explained += 1;
                 tracing::trace!("follower {} {}", context.describe(suspect), context.describe(model));
             }
-            if context.site(model).kind == SiteKind::Text || old != new && comparison.substitution.unrelated > 2 {
+            if context.site(model).kind == SiteKind::Text || old != new && comparison.substitution.unrelated_count > 2 {
                 continue;
             }
             let is_odd = old == new && comparison.sibling_rank == Some(0) && self.varies_among_siblings(pair);
@@ -193,14 +200,14 @@ impl FileSuspicions {
                 position,
                 model,
                 support,
-                kept_beside,
-                proposers: 1,
+                other_unchanged_sites: kept_beside,
+                proposing_comparisons: 1,
             };
             let first = raised.len();
             for (value, support) in &prediction.alternatives {
                 let changed =
                     support.get(PredictionSource::Repetition).max(support.get(PredictionSource::Transposition));
-                if kept_beside <= changed.max(2) && context.admits(suspect, value) {
+                if kept_beside <= changed.max(2) && context.is_valid_replacement(suspect, value) {
                     raised.push(suspicion(Some(SiteValue::from_slice(value)), *support));
                 }
             }
@@ -211,7 +218,7 @@ impl FileSuspicions {
                 raised.push(suspicion(None, PredictionSupport::default()));
             }
         }
-        self.faults.push(faulty.len());
+        self.fault_counts.push(faulty.len());
         raised
     }
 
@@ -219,8 +226,8 @@ impl FileSuspicions {
     /// values at that position.
     fn varies_among_siblings(&self, pair: SitePair) -> bool {
         let [model, copy] = pair.map(|site| &self.records[site]);
-        model.kept_by_siblings == 1
-            && copy.kept_by_siblings == 1
+        model.unchanged_by_siblings == 1
+            && copy.unchanged_by_siblings == 1
             && model.changed_by_siblings + copy.changed_by_siblings >= 2
     }
 
@@ -260,8 +267,8 @@ fn site_records(context: &TwinContext<'_, '_>) -> IndexVec<SiteId, SiteRecord> {
         for [model, copy] in comparison.sites() {
             let record = &mut records[copy];
             if context.site(model).key == context.site(copy).key {
-                record.kept += 1;
-                record.kept_by_siblings += is_sibling;
+                record.unchanged += 1;
+                record.unchanged_by_siblings += is_sibling;
             } else {
                 record.changed_by_siblings += is_sibling;
             }

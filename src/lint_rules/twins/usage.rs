@@ -9,11 +9,11 @@ use rustc_hash::{FxBuildHasher, FxHashMap};
 use smallvec::SmallVec;
 
 use super::fragment::{FileFragments, FragmentId, SkeletonLabel};
-use super::site::{OffsetIndex, SiteId, SiteKind, SiteValue, TwinSite, key_of, summand};
+use super::site::{OffsetIndex, SiteId, SiteKind, SiteValue, TwinSite, hash_contribution, key_of};
 
 /// A context in which the occurrences of a token's value are counted over the file.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub(super) enum SiteSetting {
+pub(super) enum SiteContext {
     /// The value alone.
     Alone,
     /// The whole reference, with its subscripts.
@@ -28,7 +28,7 @@ pub(super) enum SiteSetting {
     Statement,
 }
 
-impl SiteSetting {
+impl SiteContext {
     const ALL: [Self; 6] = [Self::Alone, Self::Element, Self::Subject, Self::Previous, Self::Next, Self::Statement];
 }
 
@@ -60,8 +60,8 @@ pub(super) struct SiteUsage<'f, 't> {
     file: &'f FileFragments<'t>,
     /// For each fragment, a hash of all its sites, and the site of its first variable.
     summaries: IndexVec<FragmentId, (u64, Option<SiteId>)>,
-    settings: FxHashMap<u64, usize>,
-    names: FxHashMap<(UnitId, Name), usize>,
+    context_counts: FxHashMap<u64, usize>,
+    name_counts: FxHashMap<(UnitId, Name), usize>,
     accesses: FxHashMap<(UnitId, u64), AccessList>,
 }
 
@@ -72,7 +72,7 @@ impl<'f, 't> SiteUsage<'f, 't> {
             let key = sites
                 .iter()
                 .enumerate()
-                .fold(0_u64, |sum, (position, site)| sum.wrapping_add(summand(position, site.key)));
+                .fold(0_u64, |sum, (position, site)| sum.wrapping_add(hash_contribution(position, site.key)));
             let is_subject = |&position: &usize| {
                 sites[position].kind == SiteKind::Variable
                     && sites.get(position + 1).is_none_or(|next| next.object.is_empty())
@@ -82,21 +82,21 @@ impl<'f, 't> SiteUsage<'f, 't> {
         let summaries = file.fragments.indices().map(summary).collect();
         let settings = FxHashMap::with_capacity_and_hasher(3 * file.sites.len(), FxBuildHasher);
         let (names, accesses) = Default::default();
-        let mut usage = SiteUsage { file, summaries, settings, names, accesses };
+        let mut usage = SiteUsage { file, summaries, context_counts: settings, name_counts: names, accesses };
         for (id, site) in file.sites.iter_enumerated().filter(|(_, site)| site.kind != SiteKind::Text) {
-            for setting in SiteSetting::ALL {
-                if let Some(key) = usage.setting_key(id, site.key, setting) {
-                    *usage.settings.entry(key).or_default() += 1;
+            for setting in SiteContext::ALL {
+                if let Some(key) = usage.context_key(id, site.key, setting) {
+                    *usage.context_counts.entry(key).or_default() += 1;
                 }
             }
             if site.kind == SiteKind::Indices {
                 for (position, &index) in site.value.iter().enumerate() {
-                    *usage.settings.entry(usage.index_key(site, position, index)).or_default() += 1;
+                    *usage.context_counts.entry(usage.index_key(site, position, index)).or_default() += 1;
                 }
             }
         }
         for fragment in file.fragments.indices() {
-            if file.fragments[fragment].sum.is_none() {
+            if file.fragments[fragment].sum_start.is_none() {
                 // A statement reads its operands before it writes its target.
                 usage.record(fragment, false);
                 usage.record(fragment, true);
@@ -126,7 +126,7 @@ impl<'f, 't> SiteUsage<'f, 't> {
                 continue;
             }
             for name in site.value.iter().filter_map(|index| index.name()) {
-                *self.names.entry((unit, name)).or_default() += 1;
+                *self.name_counts.entry((unit, name)).or_default() += 1;
                 if site.kind == SiteKind::Indices {
                     add(scalar_key(name));
                 }
@@ -135,25 +135,25 @@ impl<'f, 't> SiteUsage<'f, 't> {
     }
 
     /// Returns the hash of a token together with its context `setting`, as if the token's value had the hash `value`.
-    fn setting_key(&self, id: SiteId, value: u64, setting: SiteSetting) -> Option<u64> {
+    fn context_key(&self, id: SiteId, value: u64, setting: SiteContext) -> Option<u64> {
         let (site, fragment) = (&self.file.sites[id], self.file.owners[id]);
         let (sites, (statement, subject)) = (self.file.sites_of(fragment), self.summaries[fragment]);
         let position = id.index() - self.file.fragments[fragment].sites.start;
         let is_like = |neighbour: &&TwinSite<'_>| neighbour.kind == site.kind;
         let surroundings = match setting {
-            SiteSetting::Alone => 0,
-            SiteSetting::Element => replaced(site.reference.element, site.reference.position, site.key, value),
-            SiteSetting::Subject => self.file.sites[subject.filter(|&subject| subject != id)?].key,
-            SiteSetting::Previous => sites[..position].iter().rev().take(4).find(is_like)?.key,
-            SiteSetting::Next => sites[position + 1..].iter().take(4).find(is_like)?.key,
-            SiteSetting::Statement => key_of((position, replaced(statement, position, site.key, value))),
+            SiteContext::Alone => 0,
+            SiteContext::Element => replaced_key(site.reference.element, site.reference.position, site.key, value),
+            SiteContext::Subject => self.file.sites[subject.filter(|&subject| subject != id)?].key,
+            SiteContext::Previous => sites[..position].iter().rev().take(4).find(is_like)?.key,
+            SiteContext::Next => sites[position + 1..].iter().take(4).find(is_like)?.key,
+            SiteContext::Statement => key_of((position, replaced_key(statement, position, site.key, value))),
         };
         Some(key_of((setting, surroundings, value)))
     }
 
     /// Returns how many other tokens occur in the same context (`setting`) and have a value with the hash `value`.
-    pub(super) fn occurrences(&self, site: SiteId, value: u64, setting: SiteSetting) -> usize {
-        let count = self.setting_key(site, value, setting).and_then(|key| self.settings.get(&key));
+    pub(super) fn occurrences(&self, site: SiteId, value: u64, setting: SiteContext) -> usize {
+        let count = self.context_key(site, value, setting).and_then(|key| self.context_counts.get(&key));
         count.map_or(0, |count| count.saturating_sub(usize::from(value == self.file.sites[site].key)))
     }
 
@@ -164,18 +164,18 @@ impl<'f, 't> SiteUsage<'f, 't> {
     /// Returns how many other subscript lists of the same array, or bounds of the same loop variable, have `index` at
     /// position `position`.
     pub(super) fn index_occurrences(&self, site: &TwinSite<'_>, position: usize, index: OffsetIndex) -> usize {
-        let count = self.settings.get(&self.index_key(site, position, index)).copied().unwrap_or(0);
+        let count = self.context_counts.get(&self.index_key(site, position, index)).copied().unwrap_or(0);
         count.saturating_sub(usize::from(site.value[position] == index))
     }
 
     /// Whether a value occurs anywhere in the file.
     pub(super) fn occurs(&self, value: u64) -> bool {
-        self.settings.contains_key(&key_of((SiteSetting::Alone, 0_u64, value)))
+        self.context_counts.contains_key(&key_of((SiteContext::Alone, 0_u64, value)))
     }
 
     /// Returns the number of occurrences of a name in a unit, apart from its declaration.
-    pub(super) fn uses(&self, unit: UnitId, name: Name) -> usize {
-        self.names.get(&(unit, name)).copied().unwrap_or(0)
+    pub(super) fn use_count(&self, unit: UnitId, name: Name) -> usize {
+        self.name_counts.get(&(unit, name)).copied().unwrap_or(0)
     }
 
     /// Returns the accesses before and after a statement to the variable or element with the hash `key`.
@@ -191,10 +191,10 @@ impl<'f, 't> SiteUsage<'f, 't> {
 
 /// Returns the hash of a variable without subscripts or components.
 pub(super) fn scalar_key(name: Name) -> u64 {
-    summand(0, key_of(SiteValue::from_slice(&[OffsetIndex::word(name)])))
+    hash_contribution(0, key_of(SiteValue::from_slice(&[OffsetIndex::word(name)])))
 }
 
 /// Returns the hash of a reference or statement after the hash of its token at `position` changes from `old` to `new`.
-pub(super) fn replaced(key: u64, position: usize, old: u64, new: u64) -> u64 {
-    key.wrapping_sub(summand(position, old)).wrapping_add(summand(position, new))
+pub(super) fn replaced_key(key: u64, position: usize, old: u64, new: u64) -> u64 {
+    key.wrapping_sub(hash_contribution(position, old)).wrapping_add(hash_contribution(position, new))
 }

@@ -5,33 +5,33 @@ use std::cmp::Reverse;
 use camfort_semantics::names::SymbolKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::clues::measure;
+use super::clues::measure_clues;
 use super::context::TwinContext;
 use super::fragment::{SkeletonId, SkeletonLabel};
 use super::reasons::TwinReason;
 use super::score::score;
 use super::site::{IndexBase, OffsetIndex, SiteKind, key_of};
 use super::suspicion::{FileSuspicions, TwinSuspicion};
-use super::usage::replaced;
+use super::usage::replaced_key;
 
 /// The minimum score of a warning. A hundred points multiply the odds of a mistake by e. The thresholds were chosen by
 /// reading the findings on public codes; corpus/found.md has the measurements.
-const WARNING_POINTS: i32 = 350;
+const MIN_WARNING_SCORE: i32 = 350;
 /// The minimum score of a warning about a scalar that is compared with a single twin. Two statements often share a
 /// scalar on purpose.
-const PAIR_WARNING_POINTS: i32 = 450;
+const MIN_PAIR_WARNING_SCORE: i32 = 450;
 /// The minimum score of a note.
-const NOTE_POINTS: i32 = 170;
+const MIN_NOTE_SCORE: i32 = 170;
 /// The minimum score, on the evidence from a part of a file, at which the whole file may give a finding.
-const PARTIAL_POINTS: i32 = 100;
+const MIN_PARTIAL_SCORE: i32 = 100;
 /// The minimum difference in points that decides which of two twins is wrong, or which of two values is right.
 const DECISIVE_LEAD: i32 = 70;
 /// The maximum distance, in statements, between two loops whose swapped ranges count as a deliberate permutation.
-const NEST_DEPTH: usize = 2;
+const MAX_PERMUTED_LOOP_DISTANCE: usize = 2;
 
 /// A suspicion that is reported.
 #[derive(Debug)]
-pub(super) struct Accusation<'s> {
+pub(super) struct ReportedSuspicion<'s> {
     pub suspicion: &'s TwinSuspicion,
     /// The reasons for which the finding is only a note.
     pub reasons: Vec<TwinReason>,
@@ -44,8 +44,11 @@ pub(super) struct Accusation<'s> {
 
 /// Returns the suspicions that are reported: at most one for each fragment. The strongest are taken first. Two tokens
 /// that disagree give only one finding: no token is both blamed in one finding and used as the original in another.
-pub(super) fn accusations<'s>(context: &TwinContext<'_, '_>, suspicions: &'s FileSuspicions) -> Vec<Accusation<'s>> {
-    let weigh = |suspicion| Some((points(context, suspicions, suspicion, NOTE_POINTS)?, suspicion));
+pub(super) fn reported_suspicions<'s>(
+    context: &TwinContext<'_, '_>,
+    suspicions: &'s FileSuspicions,
+) -> Vec<ReportedSuspicion<'s>> {
+    let weigh = |suspicion| Some((qualifying_score(context, suspicions, suspicion, MIN_NOTE_SCORE)?, suspicion));
     let mut weighed: Vec<_> = suspicions.suspicions.iter().filter_map(weigh).collect();
     // Among equals, the later statement is usually the copy.
     weighed.sort_by_key(|(points, suspicion)| Reverse((*points, suspicion.suspect)));
@@ -62,15 +65,15 @@ pub(super) fn accusations<'s>(context: &TwinContext<'_, '_>, suspicions: &'s Fil
         }
         suspects.insert(suspect);
         models.insert(model);
-        let reasons = Vec::from_iter(shortfall(context, suspicions, suspicion, points));
+        let reasons = Vec::from_iter(low_score_reason(context, suspicions, suspicion, points));
         let rivals =
             |site| by_suspect.get(&site).into_iter().flatten().filter(|rival| points - rival.0 < DECISIVE_LEAD);
         let is_undecided = rivals(model).next().is_some();
         let is_contested =
             rivals(suspect).any(|&(_, rival_value)| rival_value.is_some() && *rival_value != suspicion.expected);
-        accusations.push(Accusation { suspicion, reasons, is_undecided, is_contested });
+        accusations.push(ReportedSuspicion { suspicion, reasons, is_undecided, is_contested });
     }
-    for Accusation { suspicion, is_contested, .. } in &mut accusations {
+    for ReportedSuspicion { suspicion, is_contested, .. } in &mut accusations {
         let [model, copy] = [suspicion.model, suspicion.suspect].map(|site| context.file.owners[site]);
         *is_contested |= model != copy && fragments.contains(&model);
     }
@@ -84,11 +87,11 @@ pub(super) fn deserves_full_analysis(
     suspicions: &FileSuspicions,
     suspicion: &TwinSuspicion,
 ) -> bool {
-    points(context, suspicions, suspicion, PARTIAL_POINTS).is_some()
+    qualifying_score(context, suspicions, suspicion, MIN_PARTIAL_SCORE).is_some()
 }
 
 /// Returns the score of a suspicion, unless it is below `minimum` or the correction makes no sense.
-fn points(
+fn qualifying_score(
     context: &TwinContext<'_, '_>,
     suspicions: &FileSuspicions,
     suspicion: &TwinSuspicion,
@@ -97,47 +100,48 @@ fn points(
     if moves_same_target(context, suspicion) {
         return None;
     }
-    let clues = measure(context, suspicions, suspicion);
+    let clues = measure_clues(context, suspicions, suspicion);
     tracing::trace!("suspicion {} {clues}", context.describe(suspicion.suspect));
     let points = score(&clues);
     (points >= minimum && !changes_nothing(context, suspicion) && !repeats_term(context, suspicion)).then_some(points)
 }
 
 /// Returns the reason for which a score is too low for a warning, if it is.
-fn shortfall(
+fn low_score_reason(
     context: &TwinContext<'_, '_>,
     suspicions: &FileSuspicions,
     suspicion: &TwinSuspicion,
     points: i32,
 ) -> Option<TwinReason> {
-    if points < WARNING_POINTS {
+    if points < MIN_WARNING_SCORE {
         return Some(TwinReason::WeakEvidence);
     }
     let suspect = context.site(suspicion.suspect);
     let is_scalar = suspect.companion.is_none() && suspect.kind != SiteKind::Indices;
-    (is_scalar && !suspicions.is_in_series(suspicion) && points < PAIR_WARNING_POINTS)
+    (is_scalar && !suspicions.is_in_series(suspicion) && points < MIN_PAIR_WARNING_SCORE)
         .then_some(TwinReason::SharedScalar)
 }
 
 /// Turns warnings into notes where several findings together look deliberate: the same wrong name recurs in the same
 /// formula in several procedures, or the ranges of adjacent statements are permuted, as in a loop nest over a
 /// transposed array.
-fn demote_conventions(context: &TwinContext<'_, '_>, accusations: &mut [Accusation<'_>]) {
+fn demote_conventions(context: &TwinContext<'_, '_>, accusations: &mut [ReportedSuspicion<'_>]) {
     let correction = |suspicion: &TwinSuspicion| {
-        let formula = context.file.root(context.comparisons[suspicion.comparison].copy).skeleton;
+        let formula = context.file.root(context.comparisons[suspicion.comparison].copy).structure_hash;
         (formula, context.site(suspicion.suspect).key, suspicion.expected.as_ref().map(key_of))
     };
     let (mut corrections, mut values) = (FxHashMap::<_, FxHashSet<_>>::default(), FxHashSet::default());
-    for Accusation { suspicion, .. } in accusations.iter() {
+    for ReportedSuspicion { suspicion, .. } in accusations.iter() {
         let suspect = context.site(suspicion.suspect);
         corrections.entry(correction(suspicion)).or_default().insert(context.unit_of(suspicion.suspect));
         values.insert((suspect.statement.index(), suspect.key));
     }
-    for Accusation { suspicion, reasons, .. } in accusations {
+    for ReportedSuspicion { suspicion, reasons, .. } in accusations {
         let (suspect, key @ (_, _, expected)) = (context.site(suspicion.suspect), correction(suspicion));
         let statement_index = suspect.statement.index();
         if suspicion.corrects_bound(context) {
-            let mut nearby = statement_index.saturating_sub(NEST_DEPTH)..=statement_index + NEST_DEPTH;
+            let mut nearby = statement_index.saturating_sub(MAX_PERMUTED_LOOP_DISTANCE)
+                ..=statement_index + MAX_PERMUTED_LOOP_DISTANCE;
             if expected.is_some_and(|expected| nearby.any(|neighbour| values.contains(&(neighbour, expected)))) {
                 reasons.push(TwinReason::PermutedRanges);
             }
@@ -157,7 +161,7 @@ fn moves_same_target(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -
     suspect.kind == SiteKind::Indices
         && suspect.reference.is_target
         && suspect.reference.element == context.site(suspicion.model).reference.element
-        && (suspicion.expected.is_none() || context.comparisons[suspicion.comparison].substitution.renamings == 0)
+        && (suspicion.expected.is_none() || context.comparisons[suspicion.comparison].substitution.renaming_count == 0)
         && !is_loop
         && !is_slot_number
 }
@@ -167,7 +171,7 @@ fn moves_same_target(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -
 fn repeats_term(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> bool {
     let (nodes, suspect) = (&context.file.nodes, context.site(suspicion.suspect));
     let Some(expected) = &suspicion.expected else { return false };
-    let corrected = replaced(suspect.reference.element, suspect.reference.position, suspect.key, key_of(expected));
+    let corrected = replaced_key(suspect.reference.element, suspect.reference.position, suspect.key, key_of(expected));
     let is_corrected =
         |&term: &SkeletonId| nodes[term].name.is_some_and(|name| context.site(name).reference.element == corrected);
     let is_suspect = |&term: &SkeletonId| {

@@ -46,10 +46,11 @@ pub(super) fn finding<'a>(
     }
     // Even a saved variable has no storage if no statement provides any.
     let is_never_set = variable.key.components.is_empty()
-        && !(variable.symbol.is_dummy || tracker.opaque.contains(&variable.key.symbol))
+        && !(variable.symbol.is_dummy || tracker.opaque_symbols.contains(&variable.key.symbol))
         && changes.iter().all(|&position| matches!(effects[position], StatusEffect::Releases(_)));
-    let cause_at =
-        |position| if is_never_set { Some(StatusCause::Entry) } else { status(variable, &effects, &changes, position) };
+    let cause_at = |position| {
+        if is_never_set { Some(StatusCause::Entry) } else { status_cause(variable, &effects, &changes, position) }
+    };
     let allocates = |position: usize| matches!(effects[position], StatusEffect::Allocates(_));
     let mut faults = variable.accesses.iter().enumerate().filter_map(|(position, &access)| {
         let has_demand = matches!(effects[position], StatusEffect::Uses | StatusEffect::Passes)
@@ -70,7 +71,7 @@ pub(super) fn finding<'a>(
     let (position, cause) = certain_fault.filter(|&(_, cause)| cause != first_cause).unwrap_or(first);
     let mut finding = report(variable, &effects, position, cause);
     match certain_fault {
-        None => finding.lower(UndefinedReason::Placeholder),
+        None => finding.lower_severity(UndefinedReason::Placeholder),
         Some((certain_position, _)) if certain_position != position => {
             finding.cite(variable.location(variable.accesses[certain_position].span), "also used here")
         }
@@ -91,22 +92,23 @@ pub(super) fn undefined_inquiry(
         return None;
     }
     let (mentions, statements, unit) = (procedure.mentions(), procedure.statements(), variable.unit);
-    let first = mentions.within(&variable.key, FlowPosition::new(0)..=FlowPosition::new(statements.len())).next()?;
+    let first =
+        mentions.references_within(&variable.key, FlowPosition::new(0)..=FlowPosition::new(statements.len())).next()?;
     let (statement, &next) = (statements[first.position.index()], variable.accesses.first()?);
-    let calls = mentions.at(first.position).iter().map(|mention| mention.reference);
+    let calls = mentions.in_statement(first.position).iter().map(|mention| mention.reference);
     let inquiries = calls.filter(|call| variable.is_intrinsic(statement, call, "associated"));
     let mut arguments = inquiries.filter_map(|call| call.arguments().next()?.expression());
     let span = arguments.find(|argument| as_reference(argument) == Some(first.reference))?.span;
     // In a loop, a condition may skip the inquiry until the pointer is set.
     let is_first = |point: &StatementPoint| {
         point.guard == Condition::True
-            || point.guard != Condition::False && point.innermost.is_none() && unit.cycles.is_empty()
+            || point.guard != Condition::False && point.innermost_loop.is_none() && unit.cycles.is_empty()
     };
     (next.statement >= statement && unit.points(statement).first().is_some_and(is_first)).then(|| {
         let inquiry = DataAccess { statement, span, callee_read: None, ..next.clone() };
         let message = format!("'{}' is tested with ASSOCIATED before anything sets it", variable.name(&inquiry));
         let mut finding = variable.finding(&NOT_ALLOCATED, &inquiry, message, "its status is undefined");
-        finding.help("add a NULLIFY statement before the test");
+        finding.set_help("add a NULLIFY statement before the test");
         (finding, statement)
     })
 }
@@ -116,11 +118,11 @@ pub(super) fn undefined_inquiry(
 /// through one of them.
 pub(super) fn is_protected(variable: &TrackedVariable<'_>, access: &DataAccess) -> bool {
     let (tree, unit) = (variable.tree, variable.unit);
-    let has_stat = matches!(tree.statements[access.statement].kind.executed(),
+    let has_stat = matches!(tree.statements[access.statement].kind.executed_statement(),
         StatementKind::Allocate { options, .. } | StatementKind::Deallocate { options, .. }
             if options.iter().any(|(keyword, _)| tree.names.text(keyword.name) == "stat"));
     let tests_status = |symbolic_variable| {
-        let value = unit.value(symbolic_variable);
+        let value = unit.value_info(symbolic_variable);
         let is_local = |key: &ArrayKey| {
             let symbol = variable.resolved.symbol(key.symbol);
             symbol.scope == variable.symbol.scope && !symbol.is_dummy
@@ -128,7 +130,7 @@ pub(super) fn is_protected(variable: &TrackedVariable<'_>, access: &DataAccess) 
         value.tests_allocation && value.operands.iter().any(is_local)
     };
     access.is_masked
-        || access.guard.any_place(&mut { tests_status })
+        || access.guard.any_variable(&mut { tests_status })
         || has_stat && matches!(access.kind, AccessKind::Allocate | AccessKind::Deallocate)
         || is_tested(variable, access)
 }
@@ -137,12 +139,12 @@ pub(super) fn is_protected(variable: &TrackedVariable<'_>, access: &DataAccess) 
 /// because another component may hold the number of its elements.
 pub(super) fn is_tested(variable: &TrackedVariable<'_>, access: &DataAccess) -> bool {
     let (unit, key) = (variable.unit, &variable.key);
-    unit.is_tested(&access.guard, key.symbol)
-        || !key.components.is_empty() && unit.is_tested(&unit.domain(access), key.symbol)
+    unit.depends_on(&access.guard, key.symbol)
+        || !key.components.is_empty() && unit.depends_on(&unit.execution_condition(access), key.symbol)
 }
 
 /// Returns the origin of the status at an access, unless that status is uncertain.
-fn status(
+fn status_cause(
     variable: &TrackedVariable<'_>,
     effects: &[StatusEffect<'_>],
     changes: &[usize],
@@ -163,17 +165,20 @@ fn status(
     let cause = variable.accesses[latest];
     // A later change lies between the two only if a loop repeats it without repeating the cause.
     let intervenes = |&change: &usize| {
-        !unit.is_inside(cause.innermost, unit.common_loop(variable.accesses[change].innermost, access.innermost))
+        !unit.is_inside(
+            cause.innermost_loop,
+            unit.common_loop(variable.accesses[change].innermost_loop, access.innermost_loop),
+        )
     };
     let is_replaced = |&(next, symbol): &(StatementId, SymbolId)| {
         symbol == variable.key.symbol
             && cause.statement < next
-            && (next <= access.statement || access.innermost.is_some())
+            && (next <= access.statement || access.innermost_loop.is_some())
     };
     let is_certain = is_set
         && !variable.is_in_array
         && !(cause.is_by_callee && cause.statement == access.statement)
-        && unit.is_inside(access.innermost, cause.innermost)
+        && unit.is_inside(access.innermost_loop, cause.innermost_loop)
         && access.guard.evidently_implies(&cause.guard)
         && unit.cycle_around(access.statement).is_none()
         && unit.cycle_around(cause.statement).is_none()

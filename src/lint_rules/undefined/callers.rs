@@ -16,7 +16,7 @@ pub(super) fn may_provide_value(tracker: &Tracker<'_, '_>, callee: UnitId, dummy
             && !actual.symbol.is_dummy
             && is_plain_data(&actual.symbol)
             && actual.writes.first().is_some_and(|&first| {
-                receiver(file, actual.accesses[first]) == Some((callee, dummy.key.symbol))
+                receiving_dummy(file, actual.accesses[first]) == Some((callee, dummy.key.symbol))
                     && actual.key.components.ends_with(&dummy.key.components)
                     && actual.preceding_writes(first).all(|(write, _)| write == first)
             })
@@ -34,7 +34,9 @@ pub(super) fn actual_argument<'t>(
     access: &DataAccess,
 ) -> Option<(SymbolId, usize, &'t Argument)> {
     let (resolved, tree) = (file.procedures.resolved, file.procedures.tree);
-    let StatementKind::Call { procedure } = tree.statements[access.statement].kind.executed() else { return None };
+    let StatementKind::Call { procedure } = tree.statements[access.statement].kind.executed_statement() else {
+        return None;
+    };
     let [callee] = procedure.parts.as_slice() else { return None };
     let mut arguments = procedure.arguments().enumerate();
     let (position, actual) = arguments
@@ -46,10 +48,10 @@ pub(super) fn actual_argument<'t>(
 }
 
 /// Returns the subroutine of this file to which an access passes its variable, and the dummy argument.
-pub(super) fn receiver(file: &FileAccesses<'_>, access: &DataAccess) -> Option<(UnitId, SymbolId)> {
+pub(super) fn receiving_dummy(file: &FileAccesses<'_>, access: &DataAccess) -> Option<(UnitId, SymbolId)> {
     let (procedures, tree) = (&file.procedures, file.procedures.tree);
     let (symbol, position, actual) = actual_argument(file, access)?;
-    let (unit, dummies) = (procedures.location(symbol)?.own_unit()?, procedures.dummies_of(symbol)?);
-    let (name, _) = dummies.get(actual.dummy(position, dummies.iter().map(|&(name, _)| name), &tree.names)?)?;
+    let (unit, dummies) = (procedures.location(symbol)?.unit_in_this_file()?, procedures.dummies_of(symbol)?);
+    let (name, _) = dummies.get(actual.dummy_index(position, dummies.iter().map(|&(name, _)| name), &tree.names)?)?;
     Some((unit, procedures.resolved.symbol_at(tree.units[unit].last, tree.names.get(name)?)?))
 }

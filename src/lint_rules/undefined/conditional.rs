@@ -46,7 +46,7 @@ pub(super) fn finding(variable: &TrackedVariable<'_>) -> Option<Finding> {
 
 fn variables_of(condition: &Condition) -> Vec<SymbolicVariable> {
     let mut variables = Vec::new();
-    condition.places(&mut variables);
+    condition.collect_variables(&mut variables);
     variables
 }
 
@@ -58,7 +58,7 @@ fn operands_of<'u>(unit: &'u UnitAccesses, test: &Condition) -> Vec<&'u ArrayKey
             .any(|access_loop| access_loop.counter.as_ref().is_some_and(|counter| counter.symbol == symbol))
     };
     let mut operands = Vec::new();
-    for key in variables_of(test).into_iter().flat_map(|variable| &unit.value(variable).operands) {
+    for key in variables_of(test).into_iter().flat_map(|variable| &unit.value_info(variable).operands) {
         if !operands.contains(&key) && !is_counter(key.symbol) {
             operands.push(key);
         }
@@ -72,12 +72,13 @@ fn is_independent(unit: &UnitAccesses, test: &Condition, write: &DataAccess, rea
     let tested_variables = variables_of(test);
     let operands = operands_of(unit, test);
     let is_related = |condition: &Condition| {
-        condition.any_place(&mut |variable| unit.value(variable).operands.iter().any(|key| operands.contains(&key)))
+        condition
+            .any_variable(&mut |variable| unit.value_info(variable).operands.iter().any(|key| operands.contains(&key)))
     };
     // A flag that a loop changes typically selects the first iteration.
-    let is_on_data = |&variable: &SymbolicVariable| match unit.value(variable).origin {
+    let is_on_data = |&variable: &SymbolicVariable| match unit.value_info(variable).origin {
         ValueOrigin::Entry(_) | ValueOrigin::Expression => true,
-        ValueOrigin::Changed => unit.value(variable).scope.is_none(),
+        ValueOrigin::Changed => unit.value_info(variable).scope.is_none(),
         ValueOrigin::Counter | ValueOrigin::Control => false,
     };
     // Any value that the unit computes may record the outcome of the test.
@@ -85,13 +86,13 @@ fn is_independent(unit: &UnitAccesses, test: &Condition, write: &DataAccess, rea
         write.guard.evidently_implies(conjunct)
             || variables_of(conjunct)
                 .iter()
-                .all(|&variable| matches!(unit.value(variable).origin, ValueOrigin::Entry(_)))
+                .all(|&variable| matches!(unit.value_info(variable).origin, ValueOrigin::Entry(_)))
     };
     let may_stop = |(statement, guard): &(StatementId, Condition)| {
         *statement < read.statement && is_related(guard) && !guard.evidently_implies(test)
     };
     // A loop that searches for an item, or appends to a list, is expected to succeed in some iteration.
-    let common = unit.common_loop(write.innermost, read.innermost);
+    let common = unit.common_loop(write.innermost_loop, read.innermost_loop);
     let has_own_element = |subscript: &AccessSubscript| {
         matches!(subscript, AccessSubscript::Index(index)
             if unit.counters_in(index).any(|(counter, ..)| !unit.is_fixed_in(counter, common)))
@@ -101,7 +102,7 @@ fn is_independent(unit: &UnitAccesses, test: &Condition, write: &DataAccess, rea
     tested_variables.iter().all(is_on_data)
         && !operands.is_empty()
         && !is_search
-        && !is_related(&unit.domain(read))
+        && !is_related(&unit.execution_condition(read))
         && read.guard.conjuncts().iter().all(is_on_inputs)
         && !unit.possible_stops.iter().any(may_stop)
 }
@@ -118,8 +119,8 @@ fn report(variable: &TrackedVariable<'_>, test: &Condition, write: &DataAccess, 
         tested_names.join("' and '")
     );
     let mut finding = variable.finding(&CONDITIONALLY_DEFINED, read, message, "may have no value here");
-    tested_names.iter().for_each(|name| finding.concerns(name));
+    tested_names.iter().for_each(|name| finding.add_subject(name));
     finding.cite(variable.location(write.span), "defined here");
-    finding.help(format!("give '{name}' a value before the test, or read it under the same test"));
+    finding.set_help(format!("give '{name}' a value before the test, or read it under the same test"));
     finding
 }

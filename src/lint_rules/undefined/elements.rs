@@ -7,7 +7,7 @@
 //! existential variables, so no quantifier is needed.
 
 use camfort_diagnostics::Finding;
-use camfort_math::symbolic::{Condition, Term, place_term, substitute};
+use camfort_math::symbolic::{Condition, Term, substitute, variable_term};
 use camfort_semantics::values::accesses::{
     AccessKind, AccessLoopId, AccessSubscript, DataAccess, SymbolicRange, ValueOrigin,
 };
@@ -39,7 +39,7 @@ struct Shortfall<'a> {
 struct ReadFace {
     subscripts: Vec<AccessSubscript>,
     /// The loops that are at their first or last iteration, each with the value of its counter.
-    fixed: Vec<(AccessLoopId, Term)>,
+    fixed_loops: Vec<(AccessLoopId, Term)>,
 }
 
 /// One read of an array, with the writes that may precede it.
@@ -49,7 +49,7 @@ struct ArrayRead<'v, 'a> {
     read: &'a DataAccess,
     /// The subscripts, with the declared bounds in place of omitted ones.
     subscripts: Vec<AccessSubscript>,
-    declared: &'a [SymbolicRange],
+    declared_bounds: &'a [SymbolicRange],
     writes: Vec<(usize, &'a DataAccess)>,
 }
 
@@ -61,11 +61,15 @@ pub(super) fn finding(variable: &TrackedVariable<'_>, solver: &mut ConditionSolv
     }
     let mut note = None;
     for (position, &read) in variable.accesses.iter().enumerate().filter(|(_, read)| read.kind == AccessKind::Read) {
-        let subscripts =
-            read.subscripts.iter().zip(declared).map(|(subscript, bounds)| with_bounds(subscript, bounds)).collect();
+        let subscripts = read
+            .subscripts
+            .iter()
+            .zip(declared)
+            .map(|(subscript, bounds)| with_declared_bounds(subscript, bounds))
+            .collect();
         let writes = variable.preceding_writes(position).collect();
-        match (ArrayRead { variable, position, read, subscripts, declared, writes }).check(solver) {
-            Some(_) if variable.idle_copy(read).is_some() => {}
+        match (ArrayRead { variable, position, read, subscripts, declared_bounds: declared, writes }).check(solver) {
+            Some(_) if variable.unused_copy_reason(read).is_some() => {}
             Some(finding) if finding.reasons.is_empty() => return Some(finding),
             weaker => note = note.or(weaker),
         }
@@ -73,14 +77,14 @@ pub(super) fn finding(variable: &TrackedVariable<'_>, solver: &mut ConditionSolv
     note
 }
 
-fn with_bounds(subscript: &AccessSubscript, declared: &SymbolicRange) -> AccessSubscript {
+fn with_declared_bounds(subscript: &AccessSubscript, declared: &SymbolicRange) -> AccessSubscript {
     let AccessSubscript::Range(SymbolicRange { lower, upper }) = subscript.clone() else { return subscript.clone() };
     let (lower, upper) = (lower.or_else(|| declared.lower.clone()), upper.or_else(|| declared.upper.clone()));
     AccessSubscript::Range(SymbolicRange { lower, upper })
 }
 
 /// Returns the least and the greatest index of a subscript in one execution of its statement.
-fn ends(subscript: &AccessSubscript) -> (Option<&Term>, Option<&Term>) {
+fn index_range(subscript: &AccessSubscript) -> (Option<&Term>, Option<&Term>) {
     match subscript {
         AccessSubscript::Index(index) => (Some(index), Some(index)),
         AccessSubscript::Range(range) | AccessSubscript::Within(range) => (range.lower.as_ref(), range.upper.as_ref()),
@@ -88,7 +92,7 @@ fn ends(subscript: &AccessSubscript) -> (Option<&Term>, Option<&Term>) {
 }
 
 /// Returns `lower + margin <= upper`, or no constraint if a bound is unknown.
-fn ordered(lower: Option<&Term>, upper: Option<&Term>, margin: i64) -> Condition {
+fn ordering_condition(lower: Option<&Term>, upper: Option<&Term>, margin: i64) -> Condition {
     let compare = || Condition::at_most(&lower?.clone().checked_add_constant(margin)?, upper?);
     compare().unwrap_or(Condition::True)
 }
@@ -110,9 +114,9 @@ impl<'a> ArrayRead<'_, 'a> {
                 && self.may_run(choice[0].write, &premise, solver);
             let reasons = is_undefined.then(|| self.doubts(&face, &premise, solver))??;
             let mut finding = self.report(&face, choice[0]);
-            reasons.into_iter().for_each(|reason| finding.lower(reason));
+            reasons.into_iter().for_each(|reason| finding.lower_severity(reason));
             if choice.iter().any(|&shortfall| self.may_fill_as_vector(shortfall)) {
-                finding.lower(UndefinedReason::FilledAsVector);
+                finding.lower_severity(UndefinedReason::FilledAsVector);
             }
             Some(finding)
         })
@@ -125,17 +129,18 @@ impl<'a> ArrayRead<'_, 'a> {
         let AccessSubscript::Index(index) = &subscripts[0] else { return false };
         let Some(last) = unit.hull(&subscripts[0], None).upper.filter(|last| last != index) else { return false };
         let may_exceed = |limit: &Term| last.distance_from(limit).is_none_or(|excess| excess > 0);
-        let is_at_start = |dimension: usize| ends(&subscripts[dimension]).1 == self.declared[dimension].lower.as_ref();
+        let is_at_start =
+            |dimension: usize| index_range(&subscripts[dimension]).1 == self.declared_bounds[dimension].lower.as_ref();
         shortfall.dimension > 0
             && (1..=shortfall.dimension).all(is_at_start)
-            && self.declared[0].upper.as_ref().is_some_and(may_exceed)
+            && self.declared_bounds[0].upper.as_ref().is_some_and(may_exceed)
             && unit.hull(&self.subscripts[0], None).upper.as_ref().is_some_and(may_exceed)
     }
 
     /// Returns whether the assumed sizes allow a write to run. They do not if it belongs to a case such as `n == 3`.
     fn may_run(&self, write: &DataAccess, premise: &Condition, solver: &mut ConditionSolver) -> bool {
         let is_fixed =
-            |test: &&Condition| !test.any_place(&mut |variable| !self.variable.unit.is_fixed_in(variable, None));
+            |test: &&Condition| !test.any_variable(&mut |variable| !self.variable.unit.is_fixed_in(variable, None));
         let fixed = Condition::all(write.guard.conjuncts().iter().filter(is_fixed).cloned());
         fixed == Condition::True || !solver.is_impossible(&[premise.clone(), fixed])
     }
@@ -145,19 +150,19 @@ impl<'a> ArrayRead<'_, 'a> {
     fn shortfalls(&self) -> Option<Vec<Shortfall<'a>>> {
         let unit = self.variable.unit;
         let is_regular = |access: &DataAccess| {
-            access.subscripts.len() == self.declared.len() && unit.cycle_around(access.statement).is_none()
+            access.subscripts.len() == self.declared_bounds.len() && unit.cycle_around(access.statement).is_none()
         };
         is_regular(self.read).then_some(())?;
         let mut shortfalls: Vec<Shortfall<'a>> = Vec::new();
         for &(position, write) in &self.writes {
             is_regular(write).then_some(())?;
-            let common = unit.common_loop(self.read.innermost, write.innermost);
+            let common = unit.common_loop(self.read.innermost_loop, write.innermost_loop);
             let mut is_covered = position < self.position;
             for (dimension, (read, write_subscript)) in self.subscripts.iter().zip(&write.subscripts).enumerate() {
                 let (read_range, defined) = (unit.hull(read, common), unit.hull(write_subscript, common));
                 for (is_upper, outer, inner, bound) in [
-                    (false, &defined.lower, &read_range.lower, ends(write_subscript).0),
-                    (true, &read_range.upper, &defined.upper, ends(write_subscript).1),
+                    (false, &defined.lower, &read_range.lower, index_range(write_subscript).0),
+                    (true, &read_range.upper, &defined.upper, index_range(write_subscript).1),
                 ] {
                     let distance =
                         outer.as_ref().zip(inner.as_ref()).and_then(|(outer, inner)| outer.distance_from(inner));
@@ -185,20 +190,20 @@ impl<'a> ArrayRead<'_, 'a> {
     /// to reach them.
     fn face(&self, choice: &[Shortfall<'_>]) -> Option<ReadFace> {
         let unit = self.variable.unit;
-        let mut face = ReadFace { subscripts: self.subscripts.clone(), fixed: Vec::new() };
+        let mut face = ReadFace { subscripts: self.subscripts.clone(), fixed_loops: Vec::new() };
         for &Shortfall { dimension, is_upper, .. } in choice {
             let subscript = &self.subscripts[dimension];
             if matches!(subscript, AccessSubscript::Within(_)) {
                 return None;
             }
-            let index = if is_upper { ends(subscript).1 } else { ends(subscript).0 }?;
+            let index = if is_upper { index_range(subscript).1 } else { index_range(subscript).0 }?;
             for (_, id, coefficient) in unit.counters_in(index) {
                 let counter = unit.loops[id].counter.as_ref()?;
                 let is_last = ((coefficient > 0) == is_upper) == (counter.step? > 0);
                 if is_last && (unit.loops[id].is_left_early || !matches!(counter.step?, 1 | -1)) {
                     return None;
                 }
-                face.fixed.push((id, if is_last { &counter.limit } else { &counter.first }.clone()));
+                face.fixed_loops.push((id, if is_last { &counter.limit } else { &counter.first }.clone()));
             }
             face.subscripts[dimension] = AccessSubscript::Index(index.clone());
         }
@@ -208,32 +213,37 @@ impl<'a> ArrayRead<'_, 'a> {
     /// Returns the lower and upper bounds of the loops around an access and of the sections in it.
     fn ranges(&self, access: &'a DataAccess) -> Vec<(&Term, &Term)> {
         let unit = self.variable.unit;
-        let loops = unit.chain(access.innermost).filter_map(|id| unit.loops[id].counter.as_ref()?.bounds());
+        let loops =
+            unit.loop_and_ancestors(access.innermost_loop).filter_map(|id| unit.loops[id].counter.as_ref()?.bounds());
         let sections = access.subscripts.iter().filter(|subscript| !matches!(subscript, AccessSubscript::Index(_)));
-        loops.chain(sections.filter_map(|subscript| ends(subscript).0.zip(ends(subscript).1))).collect()
+        loops.chain(sections.filter_map(|subscript| index_range(subscript).0.zip(index_range(subscript).1))).collect()
     }
 
     /// Returns the assumptions under which the read accesses the boundary elements in `face`, excluding the guard of
     /// the read.
     fn premise(&self, face: &ReadFace, nearest: &'a DataAccess) -> Condition {
         let unit = self.variable.unit;
-        let counters = unit.chain(self.read.innermost).filter_map(|id| unit.loops[id].counter.as_ref());
+        let counters =
+            unit.loop_and_ancestors(self.read.innermost_loop).filter_map(|id| unit.loops[id].counter.as_ref());
         let mut parts: Vec<Condition> = counters.filter_map(|counter| counter.range()).collect();
-        for (id, value) in &face.fixed {
+        for (id, value) in &face.fixed_loops {
             let counter = unit.loops[*id].counter.as_ref();
-            parts.extend(counter.and_then(|counter| Condition::equal(&place_term(counter.variable), value)));
+            parts.extend(counter.and_then(|counter| Condition::equal(&variable_term(counter.variable), value)));
         }
-        let declared = self.declared.iter().filter_map(|range| range.lower.as_ref().zip(range.upper.as_ref()));
+        let declared = self.declared_bounds.iter().filter_map(|range| range.lower.as_ref().zip(range.upper.as_ref()));
         for (lower, upper) in self.ranges(self.read).into_iter().chain(self.ranges(nearest)).chain(declared) {
             let has_counter = unit.counters_in(lower).chain(unit.counters_in(upper)).next().is_some();
             if !has_counter && upper.distance_from(lower).is_none() {
-                parts.push(ordered(Some(lower), Some(upper), MIN_EXTENT - 1));
+                parts.push(ordering_condition(Some(lower), Some(upper), MIN_EXTENT - 1));
             }
         }
         // An element outside the array is a fault of another kind.
-        for (subscript, bounds) in face.subscripts.iter().zip(self.declared) {
-            let (lower, upper) = ends(subscript);
-            parts.extend([ordered(bounds.lower.as_ref(), lower, 0), ordered(upper, bounds.upper.as_ref(), 0)]);
+        for (subscript, bounds) in face.subscripts.iter().zip(self.declared_bounds) {
+            let (lower, upper) = index_range(subscript);
+            parts.extend([
+                ordering_condition(bounds.lower.as_ref(), lower, 0),
+                ordering_condition(upper, bounds.upper.as_ref(), 0),
+            ]);
         }
         Condition::all(parts)
     }
@@ -250,24 +260,27 @@ impl<'a> ArrayRead<'_, 'a> {
     ) -> bool {
         let unit = self.variable.unit;
         let mut is_impossible = |shared: Option<AccessLoopId>, order: Condition| {
-            let renaming = unit.other_execution(shared);
+            let renaming = unit.twin_substitution(shared);
             let mut parts = vec![premise.clone(), self.read.guard.clone(), order];
-            parts.extend(unit.domain(write).substitute(&renaming));
+            parts.extend(unit.execution_condition(write).substitute(&renaming));
             for (read, write_subscript) in face.subscripts.iter().zip(&write.subscripts) {
-                let (lower, upper) = ends(write_subscript);
+                let (lower, upper) = index_range(write_subscript);
                 let [lower, upper] = [lower, upper].map(|bound| substitute(bound?, &renaming));
-                let (first, last) = ends(read);
-                parts.extend([ordered(lower.as_ref(), last, 0), ordered(first, upper.as_ref(), 0)]);
-                parts.push(ordered(lower.as_ref(), upper.as_ref(), 0));
+                let (first, last) = index_range(read);
+                parts.extend([
+                    ordering_condition(lower.as_ref(), last, 0),
+                    ordering_condition(first, upper.as_ref(), 0),
+                ]);
+                parts.push(ordering_condition(lower.as_ref(), upper.as_ref(), 0));
             }
             solver.is_impossible(&parts)
         };
-        let common = unit.common_loop(self.read.innermost, write.innermost);
+        let common = unit.common_loop(self.read.innermost_loop, write.innermost_loop);
         (position > self.position || is_impossible(common, Condition::True))
-            && unit.chain(common).all(|id| {
+            && unit.loop_and_ancestors(common).all(|id| {
                 let order = unit.loops[id].counter.as_ref().and_then(|counter| {
                     let (read_iteration, write_iteration) =
-                        (place_term(counter.variable), place_term(unit.twin(counter.variable)));
+                        (variable_term(counter.variable), variable_term(unit.twin(counter.variable)));
                     if counter.step? > 0 {
                         Condition::less(&write_iteration, &read_iteration)
                     } else {
@@ -287,18 +300,21 @@ impl<'a> ArrayRead<'_, 'a> {
         solver: &mut ConditionSolver,
     ) -> Option<Vec<UndefinedReason>> {
         let unit = self.variable.unit;
-        let not_empty = self.ranges(self.read).into_iter().map(|(lower, upper)| ordered(Some(lower), Some(upper), 0));
+        let not_empty =
+            self.ranges(self.read).into_iter().map(|(lower, upper)| ordering_condition(Some(lower), Some(upper), 0));
         let tests: Vec<Condition> = self.read.guard.conjuncts().iter().cloned().chain(not_empty).collect();
         let executed = [premise.clone(), Condition::all(tests.clone())];
         solver.is_possible(&executed).then_some(())?;
         let mut is_masked = self.read.is_masked;
         for test in &tests {
             let (mut has_counter, mut has_data, mut has_state) = (false, false, false);
-            test.each_place(|variable| {
-                let value = unit.value(variable);
+            test.for_each_variable(|variable| {
+                let value = unit.value_info(variable);
                 match value.origin {
-                    ValueOrigin::Counter => has_counter |= face.fixed.iter().any(|(id, _)| Some(*id) == value.scope),
-                    _ if !face.fixed.iter().any(|(id, _)| unit.is_inside(value.scope, Some(*id))) => {}
+                    ValueOrigin::Counter => {
+                        has_counter |= face.fixed_loops.iter().any(|(id, _)| Some(*id) == value.scope)
+                    }
+                    _ if !face.fixed_loops.iter().any(|(id, _)| unit.is_inside(value.scope, Some(*id))) => {}
                     ValueOrigin::Expression => has_data = true,
                     ValueOrigin::Entry(_) | ValueOrigin::Changed | ValueOrigin::Control => has_state = true,
                 }
@@ -306,11 +322,11 @@ impl<'a> ArrayRead<'_, 'a> {
             // The premise states the range of each inner loop, which must not count as evidence that it is not empty.
             let is_implied = |solver: &mut ConditionSolver| {
                 let inner = |variable| {
-                    let value = unit.value(variable);
+                    let value = unit.value_info(variable);
                     value.origin == ValueOrigin::Counter && !test.mentions(variable)
                 };
                 let mut parts: Vec<Condition> = premise.conjuncts().to_vec();
-                parts.retain(|part| !part.any_place(&mut |variable| inner(variable)));
+                parts.retain(|part| !part.any_variable(&mut |variable| inner(variable)));
                 parts.push(test.not());
                 solver.is_impossible(&parts)
             };
@@ -323,8 +339,8 @@ impl<'a> ArrayRead<'_, 'a> {
         let is_whole_dimension = self.subscripts != self.read.subscripts;
         // An undefined element does no harm in a copy of the array, whose users may skip that element. Nor does it in a
         // scalar that saves an element for the next iteration of a recurrence.
-        let is_recurrence = self.read.innermost.is_some()
-            && self.writes.iter().any(|(_, write)| write.innermost == self.read.innermost);
+        let is_recurrence = self.read.innermost_loop.is_some()
+            && self.writes.iter().any(|(_, write)| write.innermost_loop == self.read.innermost_loop);
         let is_copy = unit.assignment_of(self.variable.tree, self.read).is_some_and(|(copy, value)| {
             let target = self.variable.resolved.symbol(copy.variable.symbol);
             value.span == self.read.span
@@ -345,11 +361,11 @@ impl<'a> ArrayRead<'_, 'a> {
         let fixed_value = |symbolic| {
             let is_counter =
                 |id: AccessLoopId| unit.loops[id].counter.as_ref().is_some_and(|counter| counter.variable == symbolic);
-            face.fixed.iter().find(|(id, _)| is_counter(*id)).map(|(_, value)| value.clone())
+            face.fixed_loops.iter().find(|(id, _)| is_counter(*id)).map(|(_, value)| value.clone())
         };
         let text = |subscripts: &[AccessSubscript], replace: &dyn Fn(&Term) -> Option<Term>| {
             let ranges = subscripts.iter().map(|subscript| {
-                let (lower, upper) = ends(subscript);
+                let (lower, upper) = index_range(subscript);
                 let range = SymbolicRange { lower: lower.and_then(replace), upper: upper.and_then(replace) };
                 let hull = unit.hull(&AccessSubscript::Range(range.clone()), None);
                 unit.range_text(&SymbolicRange { lower: hull.lower.or(range.lower), upper: hull.upper.or(range.upper) })
@@ -363,16 +379,18 @@ impl<'a> ArrayRead<'_, 'a> {
         let mut finding = variable.finding(&ELEMENTS_NOT_DEFINED, self.read, message, &label);
         let defined = text(&write.subscripts, &|term| Some(term.clone()));
         finding.cite(variable.location(write.span), format!("defines only '{defined}'"));
-        let index = ends(&write.subscripts[shortfall.dimension]).0;
+        let index = index_range(&write.subscripts[shortfall.dimension]).0;
         let short_loop = index.and_then(|index| unit.counters_in(index).next()).map(|(_, id, _)| id);
-        match short_loop.filter(|&id| !unit.is_inside(self.read.innermost, Some(id))) {
+        match short_loop.filter(|&id| !unit.is_inside(self.read.innermost_loop, Some(id))) {
             Some(id) => {
                 let header = variable.location(variable.tree.statements[unit.loops[id].header].span);
-                finding
-                    .help(format!("extend the loop in line {}, or define '{missing}' separately", header.start.line));
+                finding.set_help(format!(
+                    "extend the loop in line {}, or define '{missing}' separately",
+                    header.start.line
+                ));
                 finding.cite(header, format!("this range is short by {}", shortfall.distance));
             }
-            None => finding.help(format!("define '{missing}' first")),
+            None => finding.set_help(format!("define '{missing}' first")),
         }
         finding
     }

@@ -64,7 +64,7 @@ impl Family for Undefined {
         for procedure in context.procedures().filter(|procedure| !procedure.repeats_primary()) {
             let mut solver = ConditionSolver::new(DecisionProcedure::Native, Arc::clone(&answers));
             let (unit, mut variables) = (procedure.id, tracker.variables(procedure.id));
-            variables.retain(|variable| !is_switch(view, view.tree().names.text(variable.symbol.name)));
+            variables.retain(|variable| !is_configuration_macro(view, view.tree().names.text(variable.symbol.name)));
             for parts in variables.chunk_by(|previous, next| previous.key.symbol == next.key.symbol) {
                 if let Some((finding, test)) =
                     parts.iter().find_map(|variable| allocation::undefined_inquiry(procedure, variable))
@@ -87,11 +87,11 @@ impl Family for Undefined {
                         .is_some_and(is_certain)
                 };
                 if is_certain(&finding) && variable.has_dead_definition() {
-                    finding.lower(UndefinedReason::DeadDefinition);
+                    finding.lower_severity(UndefinedReason::DeadDefinition);
                 } else if is_certain(&finding) && !is_confirmed() {
-                    finding.lower(UndefinedReason::DependsOnConstant);
+                    finding.lower_severity(UndefinedReason::DependsOnConstant);
                 } else if finding.severity == Severity::Error && callers::may_provide_value(&tracker, unit, variable) {
-                    finding.lower(UndefinedReason::CallersValue);
+                    finding.lower_severity(UndefinedReason::CallersValue);
                 }
                 findings.push(finding);
             }
@@ -102,7 +102,7 @@ impl Family for Undefined {
 
 /// Returns whether a name is a macro that the configuration sets. Such a macro is not expanded, so it looks like an
 /// implicitly typed variable.
-fn is_switch(view: &FileView<'_>, name: &str) -> bool {
+fn is_configuration_macro(view: &FileView<'_>, name: &str) -> bool {
     view.configuration().overrides.iter().any(|setting| setting.name.eq_ignore_ascii_case(name))
 }
 

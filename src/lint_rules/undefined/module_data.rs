@@ -52,7 +52,7 @@ fn module_findings(context: &FileContext<'_>, module: UnitId) -> Vec<Finding> {
             let (id, symbol) = (read.variable.symbol, resolved.symbol(read.variable.symbol));
             // A read under a test such as ALLOCATED is never executed.
             if !unset.remove(&id)
-                || file.unit(unit).is_tested(&read.guard, id)
+                || file.unit(unit).depends_on(&read.guard, id)
                 || file.hidden.may_hide(symbol.name, first, last)
             {
                 continue;
@@ -60,7 +60,7 @@ fn module_findings(context: &FileContext<'_>, module: UnitId) -> Vec<Finding> {
             let variable = TrackedVariable::new(file, unit, &read.variable);
             let message = format!("'{}' is read, but nothing in its module defines it", variable.name(read));
             let mut finding = variable.finding(&NEVER_DEFINED, read, message, "has no value here");
-            finding.lower(UndefinedReason::ModuleVariable);
+            finding.lower_severity(UndefinedReason::ModuleVariable);
             variable.cite_declaration(&mut finding, "private, so no other program unit can define it");
             findings.push(finding);
         }

@@ -71,9 +71,9 @@ fn is_update(variable: &TrackedVariable<'_>, position: usize) -> bool {
 fn always_follows(variable: &TrackedVariable<'_>, read: usize, write: usize) -> bool {
     let (unit, is_later) = (variable.unit, write > read);
     let (read, write) = (variable.accesses[read], variable.accesses[write]);
-    let common = unit.common_loop(read.innermost, write.innermost);
+    let common = unit.common_loop(read.innermost_loop, write.innermost_loop);
     // A loop or section whose bounds vary may be empty at first.
-    let has_fixed_loops = unit.chain(read.innermost).take_while(|&id| Some(id) != common).all(|id| {
+    let has_fixed_loops = unit.loop_and_ancestors(read.innermost_loop).take_while(|&id| Some(id) != common).all(|id| {
         let counter = unit.loops[id].counter.as_ref();
         counter
             .is_some_and(|counter| unit.is_fixed_term(&counter.first, None) && unit.is_fixed_term(&counter.limit, None))
@@ -104,7 +104,7 @@ fn is_appended_to(variable: &TrackedVariable<'_>, read: &DataAccess) -> bool {
             && let Some((_, [Argument { value: ArgumentValue::Section(range), .. }])) = last_subscripts(substring)
             && let Some(end) = &range.upper
         {
-            has_variable_end = variable.resolved.constant(tree, read.statement, end).is_none();
+            has_variable_end = variable.resolved.integer_constant(tree, read.statement, end).is_none();
         }
     });
     is_string
@@ -130,13 +130,13 @@ fn is_filled_as_block(variable: &TrackedVariable<'_>) -> bool {
 
 /// Returns the strongest reason to lower the finding on a read.
 fn doubt(tracker: &Tracker<'_, '_>, variable: &TrackedVariable<'_>, read: &DataAccess) -> Option<UndefinedReason> {
-    let is_unknown = variable.symbol.declared.is_none() && variable.writes.is_empty();
+    let is_unknown = variable.symbol.declaration_span.is_none() && variable.writes.is_empty();
     let may_lack_host = || variable.tree.unit_of[read.statement].is_some_and(|unit| tracker.may_lack_host(unit));
     if is_unknown && (tracker.may_lack_constants() || !variable.has_host && may_lack_host()) {
         Some(UndefinedReason::MayBeForeign)
     } else if read.kind != AccessKind::Read {
         Some(UndefinedReason::OnlyPassed)
-    } else if let Some(reason) = variable.idle_copy(read) {
+    } else if let Some(reason) = variable.unused_copy_reason(read) {
         Some(reason)
     } else if is_appended_to(variable, read) {
         Some(UndefinedReason::AppendedString)
@@ -161,14 +161,14 @@ fn report(tracker: &Tracker<'_, '_>, variable: &TrackedVariable<'_>, read: &Data
     let message = format!("'{name}' is {usage} before anything defines it");
     let mut finding = variable.finding(&NEVER_DEFINED, read, message, "has no value here");
     if let Some(reason) = doubt(tracker, variable, read) {
-        finding.lower(reason);
+        finding.lower_severity(reason);
     }
     let first_write = variable.writes.first().map(|&write| variable.accesses[write]);
     if let Some(write) = variable.skipped_definition().filter(|write| write.statement < read.statement) {
         finding.cite(variable.location(write.span), "this definition is never executed");
     } else if variable.symbol.is_dummy {
         variable.cite_declaration(&mut finding, "INTENT(OUT) makes it undefined on entry");
-        finding.help(format!("declare '{name}' with INTENT(INOUT) if the caller provides its value"));
+        finding.set_help(format!("declare '{name}' with INTENT(INOUT) if the caller provides its value"));
     } else if let Some(write) = first_write.filter(|write| write.statement > read.statement) {
         finding.cite(variable.location(write.span), "the first definition comes later");
     } else if let Some(write) = first_write.filter(|write| write.statement < read.statement) {
@@ -177,7 +177,7 @@ fn report(tracker: &Tracker<'_, '_>, variable: &TrackedVariable<'_>, read: &Data
         variable.cite_declaration(&mut finding, "declared without a value");
     }
     if finding.help.is_none() && first_write.is_some_and(|write| write.statement == read.statement) {
-        finding.help(format!("give '{name}' an initial value before this update"));
+        finding.set_help(format!("give '{name}' an initial value before this update"));
     }
     finding
 }

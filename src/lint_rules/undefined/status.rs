@@ -12,7 +12,7 @@ use camfort_syntax::visit::walk_references;
 use camfort_syntax::{Intent, Reference, StatementKind};
 
 use super::allocation::is_protected;
-use super::callers::{actual_argument, receiver};
+use super::callers::{actual_argument, receiving_dummy};
 use super::tracker::Tracker;
 use super::variable::{TrackedVariable, has_intrinsic_type};
 
@@ -74,7 +74,7 @@ fn own_effect<'a>(
 ) -> StatusEffect<'a> {
     let calls = |reference: &Reference, name| variable.is_intrinsic(access.statement, reference, name);
     let derived_type = |value: &Reference| variable.resolved.type_of(variable.tree, access.statement, value)?.derived();
-    match (access.kind, variable.tree.statements[access.statement].kind.executed()) {
+    match (access.kind, variable.tree.statements[access.statement].kind.executed_statement()) {
         (AccessKind::Allocate, _) => StatusEffect::Allocates(access),
         (AccessKind::Deallocate, _) => StatusEffect::Releases("DEALLOCATE"),
         (AccessKind::Read | AccessKind::Inquire, _) if !access.is_by_callee => StatusEffect::Uses,
@@ -132,11 +132,14 @@ fn dummy_properties(tracker: &Tracker<'_, '_>, access: &DataAccess) -> Option<Pr
     let (procedures, (id, position, actual)) = (&tracker.file.procedures, actual_argument(tracker.file, access)?);
     let callee = procedures.resolved.symbol(id);
     if let Some(interface) = callee.kind.interface() {
-        return Some(interface.dummy_for(actual, position, &procedures.tree.names)?.properties);
+        return Some(interface.dummy_for(actual, position, &procedures.tree.names)?.attributes);
     }
     let is_implicit = matches!(callee.kind, SymbolKind::Subroutine { .. } | SymbolKind::ExternalProcedure)
-        && (callee.declared.is_some() || tracker.sees_all_text())
-        && !(callee.is_doubtful || callee.use_associated || tracker.opaque.contains(&id) || tracker.is_included());
+        && (callee.declaration_span.is_some() || tracker.sees_all_text())
+        && !(callee.is_doubtful
+            || callee.use_associated
+            || tracker.opaque_symbols.contains(&id)
+            || tracker.is_included());
     is_implicit.then(Properties::default)
 }
 
@@ -147,7 +150,8 @@ fn callee_effect<'a>(
     access: &DataAccess,
     depth: usize,
 ) -> Option<StatusEffect<'a>> {
-    let (callee, symbol) = receiver(tracker.file, access).filter(|_| !limits::exceeds!(depth, MAX_CALL_DEPTH))?;
+    let (callee, symbol) =
+        receiving_dummy(tracker.file, access).filter(|_| !limits::exceeds!(depth, MAX_CALL_DEPTH))?;
     let components = variable.key.components[access.variable.components.len()..].to_vec();
     let key = ArrayKey { symbol, components };
     if let Some(&cached_effect) = tracker.summaries.borrow().get(&(key.clone(), depth)) {
@@ -162,7 +166,7 @@ fn callee_effect<'a>(
     changes
         .dedup_by(|(_, next), (_, first)| matches!((first, next), (StatusEffect::Allocates(_), StatusEffect::Assigns)));
     let is_certain = |access: &DataAccess| {
-        access.guard == Condition::True && access.innermost.is_none() && !is_protected(&dummy, access)
+        access.guard == Condition::True && access.innermost_loop.is_none() && !is_protected(&dummy, access)
     };
     let effect = match changes[..] {
         [] => StatusEffect::Ignores,

@@ -15,7 +15,7 @@ use camfort_syntax::{Initializer, Intent, StatementKind, Tree, TypeSpecKind, Uni
 use oxc_index::IndexVec;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::callers::receiver;
+use super::callers::receiving_dummy;
 use super::status::StatusEffect;
 use super::variable::{TrackedVariable, is_dead};
 
@@ -29,11 +29,11 @@ pub(super) struct Tracker<'a, 't> {
     view: &'a FileView<'t>,
     pub file: &'a FileAccesses<'t>,
     /// For each unit, the live accesses to its own variables.
-    units: IndexVec<UnitId, OnceCell<BTreeMap<SymbolId, Vec<&'a DataAccess>>>>,
+    accesses_by_unit: IndexVec<UnitId, OnceCell<BTreeMap<SymbolId, Vec<&'a DataAccess>>>>,
     /// The effect of a procedure on a dummy argument or its component, for each depth of calls.
     pub summaries: RefCell<FxHashMap<(ArrayKey, usize), StatusEffect<'a>>>,
     /// The names in the [opaque](is_opaque) declarations.
-    pub opaque: FxHashSet<SymbolId>,
+    pub opaque_symbols: FxHashSet<SymbolId>,
 }
 
 /// Tests whether a declaration may say something that symbols do not record: the unions of a RECORD, the interface of a
@@ -58,7 +58,7 @@ impl<'a, 't> Tracker<'a, 't> {
             opaque.extend(names_in_text(tree, statement).filter_map(|name| view.names().symbol_at(id, name)));
         }
         let units = tree.units.iter().map(|_| OnceCell::new()).collect();
-        Tracker { view, file, units, summaries: RefCell::default(), opaque }
+        Tracker { view, file, accesses_by_unit: units, summaries: RefCell::default(), opaque_symbols: opaque }
     }
 
     /// Tests whether another file includes this one, and may therefore declare and define its names.
@@ -68,7 +68,7 @@ impl<'a, 't> Tracker<'a, 't> {
 
     /// Tests whether the file has neither inactive preprocessor branches nor missing include files.
     pub(super) fn sees_all_text(&self) -> bool {
-        self.view.tree().source.inactive.is_empty() && self.view.tree().source.missing_includes.is_empty()
+        self.view.tree().source.inactive_spans.is_empty() && self.view.tree().source.missing_includes.is_empty()
     }
 
     /// Tests whether an undeclared name may be a macro, or a constant of a missing header. Unlike the names of MPI, the
@@ -76,7 +76,7 @@ impl<'a, 't> Tracker<'a, 't> {
     pub(super) fn may_lack_constants(&self) -> bool {
         let source = &self.view.tree().source;
         let mut libraries = source.missing_includes.iter().filter_map(|(_, file)| external_include(file));
-        source.is_preprocessed || libraries.any(|library| library.module() != "mpi")
+        source.is_preprocessed || libraries.any(|library| library.module_name() != "mpi")
     }
 
     /// Tests whether a unit may be only a part of a procedure, and not a main program without a PROGRAM statement.
@@ -85,8 +85,9 @@ impl<'a, 't> Tracker<'a, 't> {
         tree.units[id].opening.is_none()
             && (tree.is_fragment(id)
                 || !self.sees_all_text()
-                || statements
-                    .any(|&statement| matches!(tree.statements[statement].kind.executed(), StatementKind::Return(_)))
+                || statements.any(|&statement| {
+                    matches!(tree.statements[statement].kind.executed_statement(), StatementKind::Return(_))
+                })
                 || self.is_included())
     }
 
@@ -94,12 +95,12 @@ impl<'a, 't> Tracker<'a, 't> {
     pub(super) fn may_lack_host(&self, id: UnitId) -> bool {
         let unset =
             self.own_accesses(id).iter().filter(|(_, accesses)| !accesses.iter().any(|access| access.kind.may_write()));
-        let mut unknown = unset.filter(|&(&symbol, _)| self.view.names().symbol(symbol).declared.is_none());
+        let mut unknown = unset.filter(|&(&symbol, _)| self.view.names().symbol(symbol).declaration_span.is_none());
         unknown.nth(MAX_UNKNOWN_NAMES).is_some() || self.is_included()
     }
 
     fn own_accesses(&self, id: UnitId) -> &BTreeMap<SymbolId, Vec<&'a DataAccess>> {
-        self.units[id].get_or_init(|| {
+        self.accesses_by_unit[id].get_or_init(|| {
             let (file, unit, bounds) = (self.file, self.file.unit(id), &self.view.tree().units[id]);
             let mut accesses_by_symbol: BTreeMap<SymbolId, Vec<&DataAccess>> = BTreeMap::new();
             if unit.has_entry || self.may_lack_header(id) {
@@ -108,12 +109,12 @@ impl<'a, 't> Tracker<'a, 't> {
             for access in unit.accesses.iter().filter(|access| !is_dead(unit, access)) {
                 accesses_by_symbol.entry(access.variable.symbol).or_default().push(access);
             }
-            let changed_inside = file.changed_inside(id);
+            let changed_inside = file.changed_by_internal(id);
             accesses_by_symbol.retain(|key, _| {
                 let symbol = self.view.names().symbol(*key);
                 file.procedures.is_local(id, symbol)
                     && matches!(symbol.kind, SymbolKind::Variable)
-                    && !(symbol.in_common || symbol.equivalenced || symbol.is_volatile)
+                    && !(symbol.in_common || symbol.is_equivalenced || symbol.is_volatile)
                     && !(unit.escaped.contains(key) || changed_inside.contains(key))
                     && !file.hidden.may_hide(symbol.name, bounds.first, bounds.last)
             });
@@ -133,7 +134,9 @@ impl<'a, 't> Tracker<'a, 't> {
             }
             keys.extend(accesses.iter().map(|access| access.variable.clone()));
             let arguments = accesses.iter().filter(|access| access.is_whole && access.kind.may_write());
-            for (callee, dummy) in BTreeSet::from_iter(arguments.filter_map(|argument| receiver(self.file, argument))) {
+            for (callee, dummy) in
+                BTreeSet::from_iter(arguments.filter_map(|argument| receiving_dummy(self.file, argument)))
+            {
                 let inner = self.own_accesses(callee).get(&dummy).into_iter().flatten();
                 let allocated = inner.filter(|access| access.kind == AccessKind::Allocate);
                 keys.extend(allocated.map(|allocation| ArrayKey { symbol, ..allocation.variable.clone() }));
@@ -150,15 +153,15 @@ impl<'a, 't> Tracker<'a, 't> {
         for &name in &key.components {
             let name = variable.tree.names.text(name);
             let (component, owner) = variable.resolved.component_with_owner(symbol.type_?.derived()?, name)?;
-            let is_unknown = self.opaque.contains(&key.symbol) || owner.is_open || component.is_procedure;
+            let is_unknown = self.opaque_symbols.contains(&key.symbol) || owner.is_incomplete || component.is_procedure;
             if is_unknown || symbol.is_pointer || symbol.is_target || limits::exceeds!(accesses.len(), MAX_ACCESSES) {
                 return None;
             }
             variable.is_in_array |= symbol.shape.is_some();
             (symbol.type_, symbol.shape) = (component.type_, component.shape.clone());
             (symbol.is_pointer, symbol.is_allocatable) =
-                (component.properties.pointer, component.properties.allocatable);
-            symbol.is_saved |= component.properties.saved;
+                (component.attributes.pointer, component.attributes.allocatable);
+            symbol.is_saved |= component.attributes.saved;
         }
         // In practice, a pointer keeps the association that it had in the caller.
         let is_output = symbol.intent == Some(Intent::Out) && !symbol.is_pointer;

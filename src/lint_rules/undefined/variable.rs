@@ -32,7 +32,8 @@ pub(super) struct TrackedVariable<'a> {
 
 /// Tests whether an access is evidently never executed: its guard is false, or a loop around it has no iterations.
 pub(super) fn is_dead(unit: &UnitAccesses, access: &DataAccess) -> bool {
-    let mut bounds = unit.chain(access.innermost).filter_map(|id| unit.loops[id].counter.as_ref()?.bounds());
+    let mut bounds =
+        unit.loop_and_ancestors(access.innermost_loop).filter_map(|id| unit.loops[id].counter.as_ref()?.bounds());
     access.guard == Condition::False
         || bounds.any(|(lower, upper)| Condition::at_most(lower, upper) == Some(Condition::False))
 }
@@ -43,7 +44,7 @@ pub(super) fn is_dead(unit: &UnitAccesses, access: &DataAccess) -> bool {
 pub(super) fn is_plain_data(symbol: &Symbol) -> bool {
     let mut bounds = symbol.shape.iter().flat_map(|shape| &shape.bounds);
     let is_empty = bounds.any(|bounds| bounds.lower.zip(bounds.upper).is_some_and(|(lower, upper)| upper < lower));
-    let is_shared = symbol.in_common || symbol.equivalenced || symbol.is_pointer || symbol.is_target;
+    let is_shared = symbol.in_common || symbol.is_equivalenced || symbol.is_pointer || symbol.is_target;
     matches!(symbol.kind, SymbolKind::Variable)
         && has_intrinsic_type(symbol)
         && !(is_empty || is_shared || symbol.is_volatile)
@@ -83,14 +84,15 @@ impl<'a> TrackedVariable<'a> {
     pub(super) fn may_precede(&self, first: usize, second: usize) -> bool {
         let (unit, earlier, later) = (self.unit, self.accesses[first], self.accesses[second]);
         if let Some(cycle) = unit.cycle_around(earlier.statement) {
-            let is_in_enclosing_loop = unit.chain(later.innermost).any(|id| unit.loops[id].last >= *cycle.start());
+            let is_in_enclosing_loop =
+                unit.loop_and_ancestors(later.innermost_loop).any(|id| unit.loops[id].last >= *cycle.start());
             return *cycle.start() <= later.statement || is_in_enclosing_loop;
         }
         let excludes = |test: &Condition| {
-            !test.any_place(&mut |variable| !unit.is_fixed_in(variable, None))
+            !test.any_variable(&mut |variable| !unit.is_fixed_in(variable, None))
                 && later.guard.evidently_implies(&test.not())
         };
-        (first < second || unit.common_loop(earlier.innermost, later.innermost).is_some())
+        (first < second || unit.common_loop(earlier.innermost_loop, later.innermost_loop).is_some())
             && !earlier.guard.conjuncts().iter().any(excludes)
     }
 
@@ -112,13 +114,13 @@ impl<'a> TrackedVariable<'a> {
     pub(super) fn is_allocated_empty(&self) -> bool {
         let is_empty = |access: &&DataAccess| {
             let id = access.statement;
-            let StatementKind::Allocate { objects, .. } = self.tree.statements[id].kind.executed() else {
+            let StatementKind::Allocate { objects, .. } = self.tree.statements[id].kind.executed_statement() else {
                 return false;
             };
             let own_objects = objects.iter().filter(|object| object.parts[0].name.name == self.symbol.name);
             let mut extents =
                 own_objects.flat_map(|object| object.arguments()).filter_map(|extent| extent.expression());
-            extents.any(|extent| self.resolved.constant(self.tree, id, extent) == Some(0))
+            extents.any(|extent| self.resolved.integer_constant(self.tree, id, extent) == Some(0))
         };
         let mut allocations = self.accesses.iter().filter(|access| access.kind == AccessKind::Allocate).peekable();
         allocations.peek().is_some() && allocations.all(is_empty)
@@ -126,7 +128,7 @@ impl<'a> TrackedVariable<'a> {
 
     /// Returns the reason why a copy of the undefined variable, as in `old = x`, may never be used. Returns `None` if
     /// there is no such reason, or if the read is not a plain copy.
-    pub(super) fn idle_copy(&self, read: &DataAccess) -> Option<UndefinedReason> {
+    pub(super) fn unused_copy_reason(&self, read: &DataAccess) -> Option<UndefinedReason> {
         let unit = self.unit;
         let (copy, _) = unit.assignment_of(self.tree, read).filter(|(_, value)| value.span == read.span)?;
         if copy.variable == read.variable {
@@ -142,7 +144,7 @@ impl<'a> TrackedVariable<'a> {
             return Some(UndefinedReason::CopyOverwritten);
         }
         let is_skipped = |access: &DataAccess| access.is_masked || !read.guard.evidently_implies(&access.guard);
-        let is_in_loop = unit.common_loop(read.innermost, write.innermost).is_some();
+        let is_in_loop = unit.common_loop(read.innermost_loop, write.innermost_loop).is_some();
         (is_in_loop && later_accesses().filter(|access| access.kind.may_read()).all(is_skipped))
             .then_some(UndefinedReason::PreviousIteration)
     }
@@ -171,7 +173,7 @@ impl<'a> TrackedVariable<'a> {
     pub(super) fn finding(&self, rule: &'static Rule, access: &DataAccess, message: String, label: &str) -> Finding {
         let statement = self.location(self.tree.statements[access.statement].span);
         let mut finding = Finding::new(rule, statement, message);
-        finding.concerns(self.tree.names.text(self.symbol.name));
+        finding.add_subject(self.tree.names.text(self.symbol.name));
         finding.blame(self.location(access.span), label);
         if let Some(span) = access.callee_read {
             finding.cite(self.location(span), "the callee reads it here");
@@ -181,7 +183,7 @@ impl<'a> TrackedVariable<'a> {
 
     /// Adds a label on the declaration, if there is one.
     pub(super) fn cite_declaration(&self, finding: &mut Finding, label: &str) {
-        if let Some(declared) = self.symbol.declared {
+        if let Some(declared) = self.symbol.declaration_span {
             finding.cite(self.location(declared), label);
         }
     }

@@ -6,7 +6,7 @@ use camfort_source::limits;
 /// The error of a search that used up its step budget.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("the computation exceeds its limit on steps")]
-pub struct Exhausted;
+pub struct BudgetExhausted;
 
 /// The number of elementary steps that remain. One step is roughly one comparison of two schemes (products of sets).
 #[derive(Clone, Debug)]
@@ -22,7 +22,7 @@ impl Budget {
     }
 
     /// Subtracts steps from the budget. If too few remain, empties it and returns an error.
-    pub fn spend(&mut self, steps: usize) -> Result<(), Exhausted> {
+    pub fn spend(&mut self, steps: usize) -> Result<(), BudgetExhausted> {
         match self.remaining.checked_sub(steps as u64) {
             Some(rest) => {
                 self.remaining = rest;
@@ -31,7 +31,7 @@ impl Budget {
             None => {
                 limits::report!(self.steps);
                 self.remaining = 0;
-                Err(Exhausted)
+                Err(BudgetExhausted)
             }
         }
     }

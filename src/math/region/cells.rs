@@ -7,14 +7,14 @@
 //! child per block, and one child for the remaining values. Equal subtrees are shared, so each set has a unique form
 //! whose size does not depend on its depth. A *cell* is one path through the diagram.
 
-use super::budget::{Budget, Exhausted};
-use super::cover::least_cover;
+use super::budget::{Budget, BudgetExhausted};
+use super::cover::minimal_cover;
 use super::integers::IntegerSet;
 use super::interval::Interval;
 use super::line::{DecodedIndex, Direction};
 use super::maximal::{Sections, maximal_products};
 use super::scheme::{Component, IntervalScheme};
-use super::unf::Unf;
+use super::unf::UnionNormalForm;
 use rustc_hash::FxHashMap;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -44,42 +44,45 @@ struct CellAxis {
 }
 
 /// Returns the smallest list of products of region constants whose union equals `union`.
-pub(super) fn least_products(union: &Unf<IntegerSet>, budget: &mut Budget) -> Result<Vec<IntervalScheme>, Exhausted> {
-    let (mut cells, union_set) = Cells::new(union, budget)?;
+pub(super) fn minimal_products(
+    union: &UnionNormalForm<IntegerSet>,
+    budget: &mut Budget,
+) -> Result<Vec<IntervalScheme>, BudgetExhausted> {
+    let (mut cells, union_set) = CellDiagrams::new(union, budget)?;
     let products = maximal_products(&mut cells, &union_set, union.rank(), budget)?;
-    let elements = cells.elements(union_set, budget)?;
-    let covers = |product: usize, element: usize| cells.holds_cell(&products[product], &elements[element]);
-    least_cover(elements.len(), &products, covers, budget)
+    let elements = cells.representative_cells(union_set, budget)?;
+    let covers = |product: usize, element: usize| cells.contains_cell(&products[product], &elements[element]);
+    minimal_cover(elements.len(), &products, covers, budget)
 }
 
 /// The interned nodes of the decision diagrams, with the blocks (ranges of indices) into which each dimension is
 /// divided.
 #[derive(Debug)]
-struct Cells {
+struct CellDiagrams {
     dimensions: Vec<CellAxis>,
     /// The nodes, indexed by their id minus 2, because the leaves `EMPTY` and `UNIT` have no node.
     nodes: Vec<CellNode>,
-    numbers: FxHashMap<CellNode, SetId>,
+    id_by_node: FxHashMap<CellNode, SetId>,
     intersections: FxHashMap<(SetId, SetId), SetId>,
     differences: FxHashMap<(SetId, SetId), SetId>,
 }
 
-impl Cells {
+impl CellDiagrams {
     /// Divides each dimension into blocks that fit `union`. Returns the diagram store and the id of `union` in it.
-    fn new(union: &Unf<IntegerSet>, budget: &mut Budget) -> Result<(Self, SetId), Exhausted> {
+    fn new(union: &UnionNormalForm<IntegerSet>, budget: &mut Budget) -> Result<(Self, SetId), BudgetExhausted> {
         let dimension = |axis_index: usize| {
             let components = union.schemes().iter().map(|scheme| &scheme.components[axis_index]);
             let ranges = components.filter_map(|component| match component {
                 Component::Within(set) => Some(set.ranges()),
-                Component::Every => None,
+                Component::Unconstrained => None,
             });
             CellAxis::new(IntegerRanges::new(ranges.flatten().copied(), budget)?, budget)
         };
         let dimensions = (0..union.rank()).map(dimension).collect::<Result<Vec<_>, _>>()?;
-        let mut cells = Cells {
+        let mut cells = CellDiagrams {
             dimensions,
             nodes: Vec::new(),
-            numbers: FxHashMap::default(),
+            id_by_node: FxHashMap::default(),
             intersections: FxHashMap::default(),
             differences: FxHashMap::default(),
         };
@@ -88,16 +91,16 @@ impl Cells {
         Ok((cells, union_set))
     }
 
-    fn number(&mut self, node: CellNode) -> SetId {
+    fn intern(&mut self, node: CellNode) -> SetId {
         if node.children.iter().all(|child| *child == EMPTY) {
             return EMPTY;
         }
-        if let Some(existing_id) = self.numbers.get(&node) {
+        if let Some(existing_id) = self.id_by_node.get(&node) {
             return *existing_id;
         }
         let number = SetId(self.nodes.len() as u32 + UNIT.0 + 1);
         self.nodes.push(node.clone());
-        self.numbers.insert(node, number);
+        self.id_by_node.insert(node, number);
         number
     }
 
@@ -114,7 +117,7 @@ impl Cells {
         tails: BTreeSet<&'u [Component<IntegerSet>]>,
         cache: &mut FxHashMap<BTreeSet<&'u [Component<IntegerSet>]>, SetId>,
         budget: &mut Budget,
-    ) -> Result<SetId, Exhausted> {
+    ) -> Result<SetId, BudgetExhausted> {
         if tails.is_empty() {
             return Ok(EMPTY);
         }
@@ -124,14 +127,14 @@ impl Cells {
         if let Some(set) = cache.get(&tails) {
             return Ok(*set);
         }
-        let codes = self.dimensions[dimension].blocks.iter().map(|(first, _)| first.code());
+        let codes = self.dimensions[dimension].blocks.iter().map(|(first, _)| first.encode());
         let mut children = Vec::new();
         for code in codes.chain([None]).collect::<Vec<_>>() {
             budget.spend(tails.len())?;
             let matching_tails = tails.iter().filter_map(|tail| {
                 let (first, rest) = tail.split_first()?;
                 let is_contained = match (first, code) {
-                    (Component::Every, _) => true,
+                    (Component::Unconstrained, _) => true,
                     (Component::Within(set), Some(code)) => set.contains(code),
                     (Component::Within(_), None) => false,
                 };
@@ -139,12 +142,12 @@ impl Cells {
             });
             children.push(self.union_of(dimension + 1, matching_tails.collect(), cache, budget)?);
         }
-        let set = self.number(CellNode { dimension, children });
+        let set = self.intern(CellNode { dimension, children });
         cache.insert(tails, set);
         Ok(set)
     }
 
-    fn intersection(&mut self, left: SetId, right: SetId, budget: &mut Budget) -> Result<SetId, Exhausted> {
+    fn intersection(&mut self, left: SetId, right: SetId, budget: &mut Budget) -> Result<SetId, BudgetExhausted> {
         if left == right || left == EMPTY {
             return Ok(left);
         }
@@ -152,32 +155,32 @@ impl Cells {
         if let Some(cached_set) = self.intersections.get(&key) {
             return Ok(*cached_set);
         }
-        let common = self.combined(left, right, budget, Cells::intersection)?;
+        let common = self.combine(left, right, budget, CellDiagrams::intersection)?;
         self.intersections.insert(key, common);
         Ok(common)
     }
 
-    fn difference(&mut self, left: SetId, right: SetId, budget: &mut Budget) -> Result<SetId, Exhausted> {
+    fn difference(&mut self, left: SetId, right: SetId, budget: &mut Budget) -> Result<SetId, BudgetExhausted> {
         if left == EMPTY || right == EMPTY || left == right {
             return Ok(if left == right { EMPTY } else { left });
         }
         if let Some(cached_set) = self.differences.get(&(left, right)) {
             return Ok(*cached_set);
         }
-        let rest = self.combined(left, right, budget, Cells::difference)?;
+        let rest = self.combine(left, right, budget, CellDiagrams::difference)?;
         self.differences.insert((left, right), rest);
         Ok(rest)
     }
 
     /// Applies `operation` to the corresponding children of two different diagram nodes, and returns the combined set.
     /// The result is empty if either set is a leaf.
-    fn combined(
+    fn combine(
         &mut self,
         left: SetId,
         right: SetId,
         budget: &mut Budget,
-        operation: fn(&mut Cells, SetId, SetId, &mut Budget) -> Result<SetId, Exhausted>,
-    ) -> Result<SetId, Exhausted> {
+        operation: fn(&mut CellDiagrams, SetId, SetId, &mut Budget) -> Result<SetId, BudgetExhausted>,
+    ) -> Result<SetId, BudgetExhausted> {
         let (Some(left_node), Some(right_node)) = (self.node(left), self.node(right)) else { return Ok(EMPTY) };
         let dimension = left_node.dimension;
         let pairs: Vec<(SetId, SetId)> =
@@ -186,19 +189,19 @@ impl Cells {
         let children =
             pairs.into_iter().map(|(left_child, right_child)| operation(self, left_child, right_child, budget));
         let children = children.collect::<Result<_, _>>()?;
-        Ok(self.number(CellNode { dimension, children }))
+        Ok(self.intern(CellNode { dimension, children }))
     }
 
     /// Returns representative cells of a set: any products that cover these cells cover the whole set. A cell is one
     /// block number per dimension. A cell is omitted if the set also has the same cell with a value outside all blocks
     /// in that dimension. Likewise, a cell with the unknown fixed index represents the cells with known fixed indices.
-    fn elements(&mut self, set: SetId, budget: &mut Budget) -> Result<Vec<Vec<usize>>, Exhausted> {
+    fn representative_cells(&mut self, set: SetId, budget: &mut Budget) -> Result<Vec<Vec<usize>>, BudgetExhausted> {
         let Some(node) = self.node(set).cloned() else {
             return Ok(if set == UNIT { vec![Vec::new()] } else { Vec::new() });
         };
         let blocks = self.dimensions[node.dimension].blocks.len();
         let any_fixed =
-            self.dimensions[node.dimension].blocks.iter().position(|(first, _)| *first == DecodedIndex::SomeFixed);
+            self.dimensions[node.dimension].blocks.iter().position(|(first, _)| *first == DecodedIndex::UnknownFixed);
         let mut cells = Vec::new();
         for (position, child) in node.children.iter().enumerate() {
             let is_fixed = |block: &(DecodedIndex, DecodedIndex)| block.0.direction().is_none();
@@ -208,38 +211,38 @@ impl Cells {
                 .unwrap_or(blocks);
             let exclusive_set =
                 if position == blocks { *child } else { self.difference(*child, node.children[above], budget)? };
-            let tails = self.elements(exclusive_set, budget)?;
+            let tails = self.representative_cells(exclusive_set, budget)?;
             budget.spend(tails.len() * self.dimensions.len())?;
             cells.extend(tails.iter().map(|tail| [&[position], tail.as_slice()].concat()));
         }
         Ok(cells)
     }
 
-    fn holds_cell(&self, product: &IntervalScheme, cell: &[usize]) -> bool {
+    fn contains_cell(&self, product: &IntervalScheme, cell: &[usize]) -> bool {
         let in_dimension =
             |((component, block), dimension): ((&Component<Interval>, &usize), &CellAxis)| match component {
-                Component::Every => true,
+                Component::Unconstrained => true,
                 Component::Within(interval) => {
-                    dimension.blocks.get(*block).is_some_and(|(first, _)| interval.holds_place(*first))
+                    dimension.blocks.get(*block).is_some_and(|(first, _)| interval.contains_index(*first))
                 }
             };
         product.components.iter().zip(cell).zip(&self.dimensions).all(in_dimension)
     }
 }
 
-impl Sections for Cells {
+impl Sections for CellDiagrams {
     type Set = SetId;
 
     fn is_empty(&self, set: &SetId) -> bool {
         *set == EMPTY
     }
 
-    fn first_components(&self, set: &SetId, budget: &mut Budget) -> Result<Vec<Component<Interval>>, Exhausted> {
+    fn first_components(&self, set: &SetId, budget: &mut Budget) -> Result<Vec<Component<Interval>>, BudgetExhausted> {
         let Some(node) = self.node(*set) else { return Ok(Vec::new()) };
         let intervals = &self.dimensions[node.dimension].intervals;
         // The caller compares all pairs.
         budget.spend(intervals.len() * intervals.len())?;
-        Ok(intervals.iter().copied().map(Component::Within).chain([Component::Every]).collect())
+        Ok(intervals.iter().copied().map(Component::Within).chain([Component::Unconstrained]).collect())
     }
 
     fn section_over(
@@ -247,12 +250,13 @@ impl Sections for Cells {
         set: &SetId,
         component: &Component<Interval>,
         budget: &mut Budget,
-    ) -> Result<SetId, Exhausted> {
+    ) -> Result<SetId, BudgetExhausted> {
         let Some(node) = self.node(*set) else { return Ok(EMPTY) };
         let blocks = &self.dimensions[node.dimension].blocks;
         budget.spend(blocks.len() / 8 + 1)?;
         let Component::Within(interval) = component else { return Ok(node.children[blocks.len()]) };
-        let contained_blocks = blocks.iter().zip(&node.children).filter(|((first, _), _)| interval.holds_place(*first));
+        let contained_blocks =
+            blocks.iter().zip(&node.children).filter(|((first, _), _)| interval.contains_index(*first));
         let mut sections: Vec<SetId> = contained_blocks.map(|(_, child)| *child).collect();
         sections.sort_unstable();
         sections.dedup();
@@ -272,14 +276,14 @@ struct IntegerRanges {
 
 impl IntegerRanges {
     /// Separates ranges of encoded indices into the offsets from each loop variable and the fixed indices.
-    fn new(ranges: impl Iterator<Item = (i64, i64)>, budget: &mut Budget) -> Result<Self, Exhausted> {
+    fn new(ranges: impl Iterator<Item = (i64, i64)>, budget: &mut Budget) -> Result<Self, BudgetExhausted> {
         let mut result = IntegerRanges { directions: BTreeMap::new(), fixed: BTreeSet::new() };
         for (first, last) in ranges {
             match (DecodedIndex::decode(first), DecodedIndex::decode(last)) {
                 (DecodedIndex::Offset(direction, first), DecodedIndex::Offset(_, last)) => {
                     result.directions.entry(direction).or_default().push((first, last));
                 }
-                (_, DecodedIndex::SomeFixed) => drop(result.fixed.insert(DecodedIndex::SomeFixed)),
+                (_, DecodedIndex::UnknownFixed) => drop(result.fixed.insert(DecodedIndex::UnknownFixed)),
                 _ => {
                     budget.spend(usize::try_from(last.abs_diff(first)).unwrap_or(usize::MAX))?;
                     result.fixed.extend((first..=last).map(DecodedIndex::decode));
@@ -291,7 +295,7 @@ impl IntegerRanges {
 }
 
 impl CellAxis {
-    fn new(ranges: IntegerRanges, budget: &mut Budget) -> Result<Self, Exhausted> {
+    fn new(ranges: IntegerRanges, budget: &mut Budget) -> Result<Self, BudgetExhausted> {
         let mut dimension = CellAxis { blocks: Vec::new(), intervals: Vec::new() };
         for (direction, ranges) in ranges.directions {
             let blocks = blocks(ranges);
@@ -327,19 +331,19 @@ fn intervals(direction: Direction, blocks: &[(i64, i64)]) -> Vec<Interval> {
         let blocks: Vec<(i64, i64)> = side(is_above).collect();
         for run in blocks.chunk_by(|previous, next| previous.1 + 1 == next.0) {
             let bounds = (0..run.len()).flat_map(|from| run[from..].iter().map(move |to| (run[from].0, to.1)));
-            intervals.extend(bounds.map(|(lower, upper)| Interval::run(direction, lower, upper)));
+            intervals.extend(bounds.map(|(lower, upper)| Interval::from_offsets(direction, lower, upper)));
         }
     }
     let adjacent_intervals: Vec<Interval> =
-        intervals.iter().copied().filter(|interval| interval.amount() == 0).collect();
+        intervals.iter().copied().filter(|interval| interval.shift() == 0).collect();
     let mirrored = |above: &Interval| {
-        let below = Interval::run(direction, -above.upper(), -1);
+        let below = Interval::from_offsets(direction, -above.upper(), -1);
         adjacent_intervals.contains(&below).then(|| above.hull(&below)).flatten()
     };
     intervals.extend(adjacent_intervals.iter().filter(|interval| interval.upper() > 0).filter_map(mirrored));
     if blocks.contains(&(0, 0)) {
-        let origin = Interval::run(direction, 0, 0);
-        let adjacent_intervals = intervals.iter().filter(|interval| interval.amount() == 0);
+        let origin = Interval::from_offsets(direction, 0, 0);
+        let adjacent_intervals = intervals.iter().filter(|interval| interval.shift() == 0);
         let with_origin: Vec<Interval> = adjacent_intervals.filter_map(|interval| interval.hull(&origin)).collect();
         intervals.extend(with_origin.into_iter().chain([origin]));
     }

@@ -7,7 +7,7 @@
 //! three criteria. The search starts with the greedy cover. If the budget runs out, it returns the best cover so far,
 //! so the result is always a cover and always deterministic.
 
-use super::budget::{Budget, Exhausted};
+use super::budget::{Budget, BudgetExhausted};
 use super::scheme::IntervalScheme;
 use fixedbitset::FixedBitSet;
 use std::cmp::Reverse;
@@ -15,7 +15,7 @@ use std::collections::BTreeSet;
 
 /// The step limit of the search for a smallest cover. Reaching it takes a few tenths of a second, and the best cover
 /// found so far is then used.
-const COVER_STEPS: u64 = 1_000_000;
+const MAX_COVER_STEPS: u64 = 1_000_000;
 
 /// The cost of a cover, where less is better. The fields are the number of products, the number of region constants,
 /// the total size (larger is better), and the indices of the products.
@@ -24,7 +24,7 @@ type Cost = (usize, usize, Reverse<u128>, Vec<usize>);
 struct CoverSearch<'a> {
     products: &'a [IntervalScheme],
     /// For each candidate product, the elements to be covered that it contains.
-    covered_by: Vec<FixedBitSet>,
+    covered_elements: Vec<FixedBitSet>,
     /// For each element to be covered, the indices of the products that contain it.
     candidates: Vec<Vec<usize>>,
     best: Option<Cost>,
@@ -34,19 +34,19 @@ struct CoverSearch<'a> {
 /// Solves a set cover problem: returns the cheapest subset of the sorted products that covers all elements, which are
 /// identified by number. Each element must be in at least one product. `budget` limits only the preparation of the
 /// search.
-pub(super) fn least_cover(
+pub(super) fn minimal_cover(
     elements: usize,
     products: &[IntervalScheme],
     covers: impl Fn(usize, usize) -> bool,
     budget: &mut Budget,
-) -> Result<Vec<IntervalScheme>, Exhausted> {
+) -> Result<Vec<IntervalScheme>, BudgetExhausted> {
     budget.spend(products.len() * elements)?;
     let holders = |element| -> FixedBitSet {
         let mut set = FixedBitSet::with_capacity(products.len());
         (0..products.len()).filter(|product| covers(*product, element)).for_each(|product| set.insert(product));
         set
     };
-    let hardest_elements = hardest((0..elements).map(holders).collect(), budget)?;
+    let hardest_elements = essential_elements((0..elements).map(holders).collect(), budget)?;
     let covered = |product: usize| -> FixedBitSet {
         let mut set = FixedBitSet::with_capacity(hardest_elements.len());
         (0..hardest_elements.len())
@@ -56,10 +56,16 @@ pub(super) fn least_cover(
     };
     let covered_by = (0..products.len()).map(covered).collect();
     let candidates = hardest_elements.iter().map(|holders| holders.ones().collect()).collect();
-    let mut search = CoverSearch { products, covered_by, candidates, best: None, budget: Budget::new(COVER_STEPS) };
+    let mut search = CoverSearch {
+        products,
+        covered_elements: covered_by,
+        candidates,
+        best: None,
+        budget: Budget::new(MAX_COVER_STEPS),
+    };
     let mut open = FixedBitSet::with_capacity(hardest_elements.len());
     open.insert_range(..);
-    search.best = Some(search.greedy(open.clone()));
+    search.best = Some(search.greedy_cost(open.clone()));
     search.branch(&open, &mut Vec::new());
     let chosen = search.best.map(|(_, _, _, chosen)| chosen).unwrap_or_default();
     Ok(chosen.into_iter().map(|product| products[product].clone()).collect())
@@ -67,7 +73,7 @@ pub(super) fn least_cover(
 
 /// Drops the elements that need not be covered explicitly, because covering another element always covers them too.
 /// Each element is given as the set of products that contain it.
-fn hardest(elements: Vec<FixedBitSet>, budget: &mut Budget) -> Result<Vec<FixedBitSet>, Exhausted> {
+fn essential_elements(elements: Vec<FixedBitSet>, budget: &mut Budget) -> Result<Vec<FixedBitSet>, BudgetExhausted> {
     let distinct: BTreeSet<Vec<usize>> = elements.iter().map(|holders| holders.ones().collect()).collect();
     let mut fewest_first: Vec<Vec<usize>> = distinct.into_iter().collect();
     fewest_first.sort_by_key(Vec::len);
@@ -87,24 +93,24 @@ impl CoverSearch<'_> {
         let mut sorted = chosen.to_vec();
         sorted.sort_unstable();
         let products = || sorted.iter().map(|product| &self.products[*product]);
-        let constants = products().map(IntervalScheme::constants).sum();
+        let constants = products().map(IntervalScheme::constant_count).sum();
         let size = products().fold(0u128, |sum, product| sum.saturating_add(product.size()));
         (sorted.len(), constants, Reverse(size), sorted)
     }
 
     /// Builds a cover greedily, by repeatedly taking the product that contains the most uncovered elements, and returns
     /// the cover's cost.
-    fn greedy(&self, mut open: FixedBitSet) -> Cost {
+    fn greedy_cost(&self, mut open: FixedBitSet) -> Cost {
         let mut chosen = Vec::new();
         while !open.is_clear() {
-            let gain = |product: &usize| self.covered_by[*product].intersection_count(&open);
+            let gain = |product: &usize| self.covered_elements[*product].intersection_count(&open);
             let Some(next) = (0..self.products.len()).max_by_key(|product| (gain(product), Reverse(*product))) else {
                 break;
             };
             if gain(&next) == 0 {
                 break;
             }
-            open.difference_with(&self.covered_by[next]);
+            open.difference_with(&self.covered_elements[next]);
             chosen.push(next);
         }
         self.cost(&chosen)
@@ -123,14 +129,14 @@ impl CoverSearch<'_> {
             }
             return;
         };
-        if self.best.as_ref().is_some_and(|best| chosen.len() + self.independent(open) > best.0) {
+        if self.best.as_ref().is_some_and(|best| chosen.len() + self.lower_bound(open) > best.0) {
             return;
         }
         let mut order = self.candidates[hardest_element].clone();
-        order.sort_by_key(|product| Reverse(self.covered_by[*product].intersection_count(open)));
+        order.sort_by_key(|product| Reverse(self.covered_elements[*product].intersection_count(open)));
         for product in order {
             let mut rest = open.clone();
-            rest.difference_with(&self.covered_by[product]);
+            rest.difference_with(&self.covered_elements[product]);
             chosen.push(product);
             self.branch(&rest, chosen);
             chosen.pop();
@@ -139,13 +145,13 @@ impl CoverSearch<'_> {
 
     /// Returns a lower bound on the products still needed: the size of a set of uncovered elements in which no two
     /// share a product.
-    fn independent(&self, open: &FixedBitSet) -> usize {
+    fn lower_bound(&self, open: &FixedBitSet) -> usize {
         let mut left = open.clone();
         let mut count = 0;
         while let Some(element) = left.ones().min_by_key(|element| self.candidates[*element].len()) {
             count += 1;
             for product in &self.candidates[element] {
-                left.difference_with(&self.covered_by[*product]);
+                left.difference_with(&self.covered_elements[*product]);
             }
         }
         count

@@ -11,7 +11,7 @@ pub trait Extent: Clone + Ord {
     fn is_subset(&self, other: &Self) -> bool;
 
     /// Returns whether the set contains `value`.
-    fn holds(&self, value: i64) -> bool;
+    fn contains_value(&self, value: i64) -> bool;
 }
 
 /// Treats an encoded [`DecodedIndex`](super::DecodedIndex) as a set with one element. The unknown fixed index instead
@@ -22,10 +22,10 @@ impl Extent for i64 {
     }
 
     fn is_subset(&self, other: &Self) -> bool {
-        self == other || other.holds(*self)
+        self == other || other.contains_value(*self)
     }
 
-    fn holds(&self, value: i64) -> bool {
+    fn contains_value(&self, value: i64) -> bool {
         let (first, any_fixed) = ANY_FIXED;
         *self == value || *self == any_fixed && (first..=any_fixed).contains(&value)
     }

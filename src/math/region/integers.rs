@@ -110,7 +110,7 @@ impl Extent for IntegerSet {
         })
     }
 
-    fn holds(&self, value: i64) -> bool {
+    fn contains_value(&self, value: i64) -> bool {
         self.contains(value)
     }
 }

@@ -3,7 +3,7 @@
 
 use super::extent::Extent;
 use super::integers::IntegerSet;
-use super::line::{ANY_FIXED, DecodedIndex, Direction, REACH, offsets_along};
+use super::line::{ANY_FIXED, DecodedIndex, Direction, MAX_ENCODED_MAGNITUDE, encoded_offset_range};
 use std::cmp::Ordering;
 
 /// A non-empty set of offsets from one loop variable, contiguous except possibly at 0. An `Interval` may instead be one
@@ -45,7 +45,8 @@ impl Interval {
         Interval { direction: Some(Direction::Usual), lower: 0, upper: 0, contains_zero: true };
 
     /// The set of all fixed indices.
-    pub const ANY_FIXED: Interval = Interval { direction: None, lower: -REACH, upper: REACH, contains_zero: true };
+    pub const ANY_FIXED: Interval =
+        Interval { direction: None, lower: -MAX_ENCODED_MAGNITUDE, upper: MAX_ENCODED_MAGNITUDE, contains_zero: true };
 
     /// Creates an interval relative to the default loop variable. Returns `None` unless `lower <= 0 <= upper` and the
     /// interval is non-empty.
@@ -62,13 +63,17 @@ impl Interval {
     /// Creates the interval of the offset `offset` and the next `depth` offsets away from the origin, relative to the
     /// default loop variable. Returns `None` if `offset` is 0 or out of range, or if `depth` is negative.
     pub fn shifted(offset: i64, depth: i64) -> Option<Self> {
-        let is_valid = offset != 0 && (-REACH..=REACH).contains(&offset) && depth >= 0;
-        let end = offset.signum().saturating_mul(depth).saturating_add(offset).clamp(-REACH, REACH);
-        is_valid.then(|| Interval::run(Direction::Usual, offset.min(end), offset.max(end)))
+        let is_valid = offset != 0 && (-MAX_ENCODED_MAGNITUDE..=MAX_ENCODED_MAGNITUDE).contains(&offset) && depth >= 0;
+        let end = offset
+            .signum()
+            .saturating_mul(depth)
+            .saturating_add(offset)
+            .clamp(-MAX_ENCODED_MAGNITUDE, MAX_ENCODED_MAGNITUDE);
+        is_valid.then(|| Interval::from_offsets(Direction::Usual, offset.min(end), offset.max(end)))
     }
 
     /// Creates the interval of the offsets from `lower` to `upper` along `direction`. `lower` must not exceed `upper`.
-    pub(super) fn run(direction: Direction, lower: i64, upper: i64) -> Self {
+    pub(super) fn from_offsets(direction: Direction, lower: i64, upper: i64) -> Self {
         Interval {
             direction: Some(direction),
             lower: if lower == 1 { 0 } else { lower },
@@ -77,32 +82,32 @@ impl Interval {
         }
     }
 
-    /// Creates the set of one index. [`DecodedIndex::SomeFixed`] gives all fixed indices.
+    /// Creates the set of one index. [`DecodedIndex::UnknownFixed`] gives all fixed indices.
     pub fn from_index(index: DecodedIndex) -> Self {
         match index {
-            DecodedIndex::Offset(direction, value) => Interval::run(direction, value, value),
+            DecodedIndex::Offset(direction, value) => Interval::from_offsets(direction, value, value),
             DecodedIndex::Fixed(value) | DecodedIndex::Named(value) => {
                 Interval { direction: None, lower: value, upper: value, contains_zero: value == 0 }
             }
-            DecodedIndex::SomeFixed => Interval::ANY_FIXED,
+            DecodedIndex::UnknownFixed => Interval::ANY_FIXED,
         }
     }
 
     /// Returns the least interval that contains an offset and touches the origin: `[0..0]`, `[1..value]` or
     /// `[value..-1]`. A fixed index is returned as it is.
-    pub fn reaching(index: DecodedIndex) -> Self {
+    pub fn spanning_to(index: DecodedIndex) -> Self {
         match index {
             DecodedIndex::Offset(direction, value) => {
-                Interval::run(direction, value.min(value.signum()), value.max(value.signum()))
+                Interval::from_offsets(direction, value.min(value.signum()), value.max(value.signum()))
             }
-            DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::SomeFixed => Interval::from_index(index),
+            DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::UnknownFixed => Interval::from_index(index),
         }
     }
 
     /// Returns the same offsets relative to another loop variable, or `None` if `direction` cannot be encoded. A fixed
     /// index is returned unchanged.
-    pub fn along(self, direction: Direction) -> Option<Self> {
-        offsets_along(direction)?;
+    pub fn with_direction(self, direction: Direction) -> Option<Self> {
+        encoded_offset_range(direction)?;
         Some(Interval { direction: self.direction.map(|_| direction), ..self })
     }
 
@@ -112,12 +117,12 @@ impl Interval {
     }
 
     /// Returns the interval's fixed index, or `None` for an interval of offsets. The set of all fixed indices gives
-    /// `SomeFixed`.
-    pub fn fixed(&self) -> Option<DecodedIndex> {
+    /// `UnknownFixed`.
+    pub fn fixed_index(&self) -> Option<DecodedIndex> {
         match self.direction {
             Some(_) => None,
-            None if self.lower < self.upper => Some(DecodedIndex::SomeFixed),
-            None => Some(DecodedIndex::decode(self.integers().0)),
+            None if self.lower < self.upper => Some(DecodedIndex::UnknownFixed),
+            None => Some(DecodedIndex::decode(self.encoded_bounds().0)),
         }
     }
 
@@ -139,7 +144,7 @@ impl Interval {
     }
 
     /// Returns the kind of region constant that denotes the interval.
-    pub fn shape(&self) -> IntervalKind {
+    pub fn kind(&self) -> IntervalKind {
         match (self.lower, self.upper) {
             _ if self.direction.is_none() => IntervalKind::Fixed,
             (lower, upper) if lower > 0 || upper < 0 => IntervalKind::Shifted,
@@ -153,13 +158,13 @@ impl Interval {
 
     /// Returns whether a single region constant denotes the interval.
     pub fn is_printable(&self) -> bool {
-        self.shape() != IntervalKind::Asymmetric
+        self.kind() != IntervalKind::Asymmetric
     }
 
     /// Returns the `depth` attribute of the interval: the distance from the origin to the farther bound. For a shifted
     /// interval, it is the distance between the two bounds.
     pub fn depth(&self) -> u64 {
-        match self.shape() {
+        match self.kind() {
             IntervalKind::Shifted => self.lower.abs_diff(self.upper),
             IntervalKind::Fixed => 0,
             IntervalKind::Pointed
@@ -172,7 +177,7 @@ impl Interval {
 
     /// Returns the `by` attribute of the interval: the bound nearer to the origin, or 0 if the interval touches the
     /// origin.
-    pub fn amount(&self) -> i64 {
+    pub fn shift(&self) -> i64 {
         0i64.clamp(self.lower, self.upper)
     }
 
@@ -201,18 +206,18 @@ impl Interval {
 
     /// Returns the two ends of the interval, and the origin if the interval includes it. If a union of intervals that
     /// touch the origin or are fixed contains these points, it contains the whole interval.
-    pub fn extremes(&self) -> impl Iterator<Item = DecodedIndex> {
+    pub fn extreme_indices(&self) -> impl Iterator<Item = DecodedIndex> {
         let ends = self.direction.map(|direction| {
             let ends = [(self.lower, self.lower < 0), (0, self.contains_zero), (self.upper, self.upper > 0)];
             let present = ends.into_iter().filter(|(_, is_present)| *is_present);
             present.map(move |(value, _)| DecodedIndex::Offset(direction, value))
         });
-        ends.into_iter().flatten().chain(self.fixed())
+        ends.into_iter().flatten().chain(self.fixed_index())
     }
 
     /// Returns whether the interval contains an index. Only the set of all fixed indices contains
-    /// [`DecodedIndex::SomeFixed`].
-    pub fn holds_place(&self, index: DecodedIndex) -> bool {
+    /// [`DecodedIndex::UnknownFixed`].
+    pub fn contains_index(&self, index: DecodedIndex) -> bool {
         match index {
             DecodedIndex::Offset(direction, value) => {
                 let is_within = self.lower <= value && value <= self.upper && (value != 0 || self.contains_zero);
@@ -221,34 +226,40 @@ impl Interval {
             DecodedIndex::Fixed(value) | DecodedIndex::Named(value) => {
                 self.direction.is_none() && self.lower <= value && value <= self.upper
             }
-            DecodedIndex::SomeFixed => *self == Interval::ANY_FIXED,
+            DecodedIndex::UnknownFixed => *self == Interval::ANY_FIXED,
         }
     }
 
     /// Returns the integer encodings of the lower bound, the upper bound and offset 0, in that order. The bounds are
     /// clamped to the range that can be encoded.
-    pub(super) fn integers(&self) -> (i64, i64, i64) {
+    pub(super) fn encoded_bounds(&self) -> (i64, i64, i64) {
         let (first, _) = match self.direction {
             None => ANY_FIXED,
-            Some(direction) => offsets_along(direction).unwrap_or((-REACH, REACH)),
+            Some(direction) => {
+                encoded_offset_range(direction).unwrap_or((-MAX_ENCODED_MAGNITUDE, MAX_ENCODED_MAGNITUDE))
+            }
         };
-        let zero = first + REACH;
-        (zero + self.lower.clamp(-REACH, REACH), zero + self.upper.clamp(-REACH, REACH), zero)
+        let zero = first + MAX_ENCODED_MAGNITUDE;
+        (
+            zero + self.lower.clamp(-MAX_ENCODED_MAGNITUDE, MAX_ENCODED_MAGNITUDE),
+            zero + self.upper.clamp(-MAX_ENCODED_MAGNITUDE, MAX_ENCODED_MAGNITUDE),
+            zero,
+        )
     }
 
     /// Converts the interval to the set of its encoded indices.
     pub fn to_integers(&self) -> IntegerSet {
-        let (first, last, zero) = self.integers();
+        let (first, last, zero) = self.encoded_bounds();
         let below_and_above = [(first, last.min(zero - 1)), (first.max(zero + 1), last)];
         let origin_range = self.contains_zero.then_some((zero, zero));
         IntegerSet::from_ranges(below_and_above.into_iter().chain(origin_range))
             .unwrap_or_else(|| IntegerSet::single(zero))
     }
 
-    fn key(&self) -> (IntervalKind, bool, i64, u64, i64, i64, bool, Option<Direction>) {
+    fn sort_key(&self) -> (IntervalKind, bool, i64, u64, i64, i64, bool, Option<Direction>) {
         let is_any = *self == Interval::ANY_FIXED;
-        let (amount, hole) = (self.amount(), !self.contains_zero);
-        (self.shape(), is_any, amount, self.depth(), self.upper.saturating_neg(), self.lower, hole, self.direction)
+        let (amount, hole) = (self.shift(), !self.contains_zero);
+        (self.kind(), is_any, amount, self.depth(), self.upper.saturating_neg(), self.lower, hole, self.direction)
     }
 }
 
@@ -256,7 +267,7 @@ impl Interval {
 /// origin (included first), and direction.
 impl Ord for Interval {
     fn cmp(&self, other: &Self) -> Ordering {
-        self.key().cmp(&other.key())
+        self.sort_key().cmp(&other.sort_key())
     }
 }
 
@@ -283,7 +294,7 @@ impl Extent for Interval {
         self.direction == other.direction && is_within && (other.contains_zero || !self.contains_zero)
     }
 
-    fn holds(&self, value: i64) -> bool {
-        self.holds_place(DecodedIndex::decode(value))
+    fn contains_value(&self, value: i64) -> bool {
+        self.contains_index(DecodedIndex::decode(value))
     }
 }

@@ -9,20 +9,20 @@
 /// The base-2 logarithm of the width of a band. A band is the range of integers that encodes one kind of index.
 const BAND_BITS: u32 = 56;
 /// The largest magnitude of an offset or fixed index that can be encoded.
-pub const REACH: i64 = (1 << (BAND_BITS - 1)) - 1;
+pub const MAX_ENCODED_MAGNITUDE: i64 = (1 << (BAND_BITS - 1)) - 1;
 /// The number of the band (range of encodings) for offsets from a variable that is not on the assignment's left side.
-const FREE: i64 = 1;
+const FREE_BAND: i64 = 1;
 /// The number of the band (range of encodings) for fixed indices.
-const FIXED: i64 = 2;
+const FIXED_BAND: i64 = 2;
 /// The base of the band numbers for `along`. Offsets from the variable in dimension `d` of the left side, counted from
 /// 1, are encoded in band `ALONG + d`.
-const ALONG: i64 = 2;
+const ALONG_BAND_BASE: i64 = 2;
 /// The position, within the band of fixed indices, at which the encodings of named constants with unknown values start.
-const NAMES: i64 = 1 << (BAND_BITS - 2);
+const NAMED_CONSTANTS_START: i64 = 1 << (BAND_BITS - 2);
 
 /// The highest dimension of an assignment's left side that can be encoded. It is enough for a reference such as
 /// `a(…)%b(…)%c(…)%d(…)` with fifteen subscripts in each part.
-pub const HIGHEST_DIMENSION: usize = 60;
+pub const MAX_DIMENSION: usize = 60;
 
 /// The loop variable to which an offset is relative.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
@@ -30,7 +30,7 @@ pub enum Direction {
     /// The default loop variable for this dimension of the array.
     #[default]
     Usual,
-    /// The loop variable in the given dimension of the assignment's left side, from 1 to [`HIGHEST_DIMENSION`].
+    /// The loop variable in the given dimension of the assignment's left side, from 1 to [`MAX_DIMENSION`].
     Along(usize),
     /// A loop variable that is not on the assignment's left side.
     Free,
@@ -46,37 +46,39 @@ pub enum DecodedIndex {
     /// A fixed index that is a named constant with an unknown value. Only a hash of the name is stored.
     Named(i64),
     /// An unknown fixed index, which may have any value.
-    SomeFixed,
+    UnknownFixed,
 }
 
 impl DecodedIndex {
     /// Encodes the index as one integer. Returns `None` if the index's value or its `Along` dimension is out of range.
-    pub fn code(self) -> Option<i64> {
+    pub fn encode(self) -> Option<i64> {
         let (band, value) = match self {
             DecodedIndex::Offset(Direction::Usual, value) => (0, value),
-            DecodedIndex::Offset(Direction::Free, value) => (FREE, value),
+            DecodedIndex::Offset(Direction::Free, value) => (FREE_BAND, value),
             DecodedIndex::Offset(Direction::Along(dimension), value) => {
-                let is_known = (1..=HIGHEST_DIMENSION).contains(&dimension);
-                (is_known.then(|| ALONG + dimension as i64)?, value)
+                let is_known = (1..=MAX_DIMENSION).contains(&dimension);
+                (is_known.then(|| ALONG_BAND_BASE + dimension as i64)?, value)
             }
-            DecodedIndex::Fixed(value) => ((value < NAMES).then_some(FIXED)?, value),
-            DecodedIndex::Named(value) => ((NAMES..REACH).contains(&value).then_some(FIXED)?, value),
-            DecodedIndex::SomeFixed => (FIXED, REACH),
+            DecodedIndex::Fixed(value) => ((value < NAMED_CONSTANTS_START).then_some(FIXED_BAND)?, value),
+            DecodedIndex::Named(value) => {
+                ((NAMED_CONSTANTS_START..MAX_ENCODED_MAGNITUDE).contains(&value).then_some(FIXED_BAND)?, value)
+            }
+            DecodedIndex::UnknownFixed => (FIXED_BAND, MAX_ENCODED_MAGNITUDE),
         };
-        (-REACH..=REACH).contains(&value).then(|| (band << BAND_BITS) + value)
+        (-MAX_ENCODED_MAGNITUDE..=MAX_ENCODED_MAGNITUDE).contains(&value).then(|| (band << BAND_BITS) + value)
     }
 
     /// Decodes an index from its integer encoding. An integer that encodes no index is treated as an offset from the
     /// default loop variable.
     pub fn decode(code: i64) -> Self {
-        let (band, value) = split(code);
+        let (band, value) = split_band(code);
         match band {
-            FREE => DecodedIndex::Offset(Direction::Free, value),
-            FIXED if value >= REACH => DecodedIndex::SomeFixed,
-            FIXED if value >= NAMES => DecodedIndex::Named(value),
-            FIXED => DecodedIndex::Fixed(value),
-            band if (ALONG + 1..=ALONG + HIGHEST_DIMENSION as i64).contains(&band) => {
-                DecodedIndex::Offset(Direction::Along((band - ALONG) as usize), value)
+            FREE_BAND => DecodedIndex::Offset(Direction::Free, value),
+            FIXED_BAND if value >= MAX_ENCODED_MAGNITUDE => DecodedIndex::UnknownFixed,
+            FIXED_BAND if value >= NAMED_CONSTANTS_START => DecodedIndex::Named(value),
+            FIXED_BAND => DecodedIndex::Fixed(value),
+            band if (ALONG_BAND_BASE + 1..=ALONG_BAND_BASE + MAX_DIMENSION as i64).contains(&band) => {
+                DecodedIndex::Offset(Direction::Along((band - ALONG_BAND_BASE) as usize), value)
             }
             _ => DecodedIndex::Offset(Direction::Usual, code),
         }
@@ -86,7 +88,7 @@ impl DecodedIndex {
     pub fn direction(self) -> Option<Direction> {
         match self {
             DecodedIndex::Offset(direction, _) => Some(direction),
-            DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::SomeFixed => None,
+            DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::UnknownFixed => None,
         }
     }
 
@@ -101,31 +103,32 @@ impl DecodedIndex {
         let hash = name.bytes().fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {
             (hash ^ u64::from(byte.to_ascii_lowercase())).wrapping_mul(0x0000_0100_0000_01b3)
         });
-        DecodedIndex::Named(NAMES + (hash % (NAMES as u64 - 1)) as i64)
+        DecodedIndex::Named(NAMED_CONSTANTS_START + (hash % (NAMED_CONSTANTS_START as u64 - 1)) as i64)
     }
 }
 
-/// The smallest and largest integers that encode a fixed index. The largest encodes [`DecodedIndex::SomeFixed`].
-pub const ANY_FIXED: (i64, i64) = ((FIXED << BAND_BITS) - REACH, (FIXED << BAND_BITS) + REACH);
+/// The smallest and largest integers that encode a fixed index. The largest encodes [`DecodedIndex::UnknownFixed`].
+pub const ANY_FIXED: (i64, i64) =
+    ((FIXED_BAND << BAND_BITS) - MAX_ENCODED_MAGNITUDE, (FIXED_BAND << BAND_BITS) + MAX_ENCODED_MAGNITUDE);
 
 /// The encoding of the unknown fixed index.
-pub const SOME_FIXED: i64 = ANY_FIXED.1;
+pub const UNKNOWN_FIXED: i64 = ANY_FIXED.1;
 
-/// Returns the inclusive range that an encoded index represents: itself, or all fixed indices for [`SOME_FIXED`].
-pub fn integers_of(code: i64) -> (i64, i64) {
-    if code == SOME_FIXED { ANY_FIXED } else { (code, code) }
+/// Returns the inclusive range that an encoded index represents: itself, or all fixed indices for [`UNKNOWN_FIXED`].
+pub fn encoded_range(code: i64) -> (i64, i64) {
+    if code == UNKNOWN_FIXED { ANY_FIXED } else { (code, code) }
 }
 
 /// Returns the smallest and largest integers that encode an offset from the loop variable `direction`. Returns `None`
 /// if the dimension in `Along` is too high.
-pub fn offsets_along(direction: Direction) -> Option<(i64, i64)> {
-    let end = |value| DecodedIndex::Offset(direction, value).code();
-    Some((end(-REACH)?, end(REACH)?))
+pub fn encoded_offset_range(direction: Direction) -> Option<(i64, i64)> {
+    let end = |value| DecodedIndex::Offset(direction, value).encode();
+    Some((end(-MAX_ENCODED_MAGNITUDE)?, end(MAX_ENCODED_MAGNITUDE)?))
 }
 
 /// Splits an encoded index into its band number, which identifies the kind of index, and its signed distance from the
 /// middle of that band.
-fn split(code: i64) -> (i64, i64) {
+fn split_band(code: i64) -> (i64, i64) {
     let band = code.saturating_add(1 << (BAND_BITS - 1)) >> BAND_BITS;
     (band, code - (band << BAND_BITS))
 }
@@ -135,45 +138,42 @@ mod tests {
     use super::*;
     use proptest::prelude::*;
 
-    fn place() -> impl Strategy<Value = DecodedIndex> {
-        let direction = prop_oneof![
-            Just(Direction::Usual),
-            Just(Direction::Free),
-            (1..=HIGHEST_DIMENSION).prop_map(Direction::Along)
-        ];
-        let value = prop_oneof![-4..4i64, Just(REACH), Just(-REACH)];
+    fn decoded_index() -> impl Strategy<Value = DecodedIndex> {
+        let direction =
+            prop_oneof![Just(Direction::Usual), Just(Direction::Free), (1..=MAX_DIMENSION).prop_map(Direction::Along)];
+        let value = prop_oneof![-4..4i64, Just(MAX_ENCODED_MAGNITUDE), Just(-MAX_ENCODED_MAGNITUDE)];
         prop_oneof![
             (direction, value).prop_map(|(direction, value)| DecodedIndex::Offset(direction, value)),
-            (-REACH..NAMES).prop_map(DecodedIndex::Fixed),
+            (-MAX_ENCODED_MAGNITUDE..NAMED_CONSTANTS_START).prop_map(DecodedIndex::Fixed),
             "[a-z]{1,8}".prop_map(|name| DecodedIndex::named(&name)),
-            Just(DecodedIndex::SomeFixed)
+            Just(DecodedIndex::UnknownFixed)
         ]
     }
 
     proptest! {
         #[test]
-        fn every_place_has_an_integer_of_its_own(index in place()) {
-            prop_assert_eq!(index.code().map(DecodedIndex::decode), Some(index));
+        fn every_place_has_an_integer_of_its_own(index in decoded_index()) {
+            prop_assert_eq!(index.encode().map(DecodedIndex::decode), Some(index));
         }
     }
 
     #[test]
     fn offsets_along_the_usual_direction_are_their_own_integers() {
-        assert_eq!(DecodedIndex::Offset(Direction::Usual, -3).code(), Some(-3));
+        assert_eq!(DecodedIndex::Offset(Direction::Usual, -3).encode(), Some(-3));
         assert_eq!(DecodedIndex::decode(5), DecodedIndex::Offset(Direction::Usual, 5));
     }
 
     #[test]
     fn what_has_no_place_has_no_integer() {
-        assert_eq!(DecodedIndex::Offset(Direction::Usual, REACH + 1).code(), None);
-        assert_eq!(DecodedIndex::Offset(Direction::Along(HIGHEST_DIMENSION + 1), 0).code(), None);
-        assert_eq!(DecodedIndex::Offset(Direction::Along(0), 0).code(), None);
-        assert_eq!(DecodedIndex::Fixed(NAMES).code(), None);
+        assert_eq!(DecodedIndex::Offset(Direction::Usual, MAX_ENCODED_MAGNITUDE + 1).encode(), None);
+        assert_eq!(DecodedIndex::Offset(Direction::Along(MAX_DIMENSION + 1), 0).encode(), None);
+        assert_eq!(DecodedIndex::Offset(Direction::Along(0), 0).encode(), None);
+        assert_eq!(DecodedIndex::Fixed(NAMED_CONSTANTS_START).encode(), None);
         for offset in [i64::MIN, i64::MAX, -(1 << BAND_BITS)] {
             assert_eq!(DecodedIndex::decode(offset), DecodedIndex::Offset(Direction::Usual, offset));
-            assert_eq!(integers_of(offset), (offset, offset));
+            assert_eq!(encoded_range(offset), (offset, offset));
         }
-        assert_eq!(DecodedIndex::Named(REACH).code(), None);
+        assert_eq!(DecodedIndex::Named(MAX_ENCODED_MAGNITUDE).encode(), None);
     }
 
     #[test]
@@ -185,11 +185,16 @@ mod tests {
     #[test]
     fn every_fixed_index_lies_between_the_two_ends() {
         let (first, last) = ANY_FIXED;
-        for index in
-            [DecodedIndex::Fixed(-7), DecodedIndex::Fixed(NAMES - 1), DecodedIndex::named("n"), DecodedIndex::SomeFixed]
-        {
-            assert!(index.code().is_some_and(|code| (first..=last).contains(&code)), "{index:?}");
+        for index in [
+            DecodedIndex::Fixed(-7),
+            DecodedIndex::Fixed(NAMED_CONSTANTS_START - 1),
+            DecodedIndex::named("n"),
+            DecodedIndex::UnknownFixed,
+        ] {
+            assert!(index.encode().is_some_and(|code| (first..=last).contains(&code)), "{index:?}");
         }
-        assert!(DecodedIndex::Offset(Direction::Along(1), -REACH).code().is_some_and(|code| code > last));
+        assert!(
+            DecodedIndex::Offset(Direction::Along(1), -MAX_ENCODED_MAGNITUDE).encode().is_some_and(|code| code > last)
+        );
     }
 }

@@ -1,6 +1,6 @@
 //! Finds the maximal products of intervals inside a set, one dimension at a time.
 
-use super::budget::{Budget, Exhausted};
+use super::budget::{Budget, BudgetExhausted};
 use super::interval::Interval;
 use super::scheme::{Component, IntervalScheme, Scheme};
 use rustc_hash::FxHashMap;
@@ -22,7 +22,11 @@ pub(super) trait Sections {
 
     /// Returns the candidates for the first component of a maximal product inside `set`. The list may include
     /// components that no maximal product has.
-    fn first_components(&self, set: &Self::Set, budget: &mut Budget) -> Result<Vec<Component<Interval>>, Exhausted>;
+    fn first_components(
+        &self,
+        set: &Self::Set,
+        budget: &mut Budget,
+    ) -> Result<Vec<Component<Interval>>, BudgetExhausted>;
 
     /// Returns the set of vectors `v` for which `(x, v…)` is in the set for every value `x` that the given component
     /// allows.
@@ -31,21 +35,21 @@ pub(super) trait Sections {
         set: &Self::Set,
         component: &Component<Interval>,
         budget: &mut Budget,
-    ) -> Result<Self::Set, Exhausted>;
+    ) -> Result<Self::Set, BudgetExhausted>;
 
     /// Returns whether a product of intervals is a subset of `set`.
-    fn holds(
+    fn contains_product(
         &mut self,
         set: &Self::Set,
         product: &[Component<Interval>],
         budget: &mut Budget,
-    ) -> Result<bool, Exhausted> {
+    ) -> Result<bool, BudgetExhausted> {
         let Some((first, tail)) = product.split_first() else { return Ok(!self.is_empty(set)) };
         if self.is_empty(set) {
             return Ok(false);
         }
         let section = self.section_over(set, first, budget)?;
-        self.holds(&section, tail, budget)
+        self.contains_product(&section, tail, budget)
     }
 }
 
@@ -56,8 +60,8 @@ pub(super) fn maximal_products<S: Sections>(
     set: &S::Set,
     rank: usize,
     budget: &mut Budget,
-) -> Result<Vec<IntervalScheme>, Exhausted> {
-    let products = maximal(sections, set, rank, &mut FxHashMap::default(), budget)?;
+) -> Result<Vec<IntervalScheme>, BudgetExhausted> {
+    let products = search_maximal(sections, set, rank, &mut FxHashMap::default(), budget)?;
     let mut schemes: Vec<_> = products.iter().cloned().map(Scheme::new).collect();
     schemes.sort_unstable();
     Ok(schemes)
@@ -66,13 +70,13 @@ pub(super) fn maximal_products<S: Sections>(
 /// Finds the maximal products recursively. Each candidate for the first component is combined with the maximal products
 /// of the remaining dimensions under that component. A combination is dropped if a larger first component allows the
 /// same remainder.
-fn maximal<S: Sections>(
+fn search_maximal<S: Sections>(
     space: &mut S,
     set: &S::Set,
     rank: usize,
     cache: &mut FxHashMap<S::Set, Rc<Vec<Product>>>,
     budget: &mut Budget,
-) -> Result<Rc<Vec<Product>>, Exhausted> {
+) -> Result<Rc<Vec<Product>>, BudgetExhausted> {
     if space.is_empty(set) {
         return Ok(Rc::new(Vec::new()));
     }
@@ -97,11 +101,11 @@ fn maximal<S: Sections>(
         if above.iter().any(|(_, carried)| carried == section) {
             continue;
         }
-        for tail in maximal(space, section, rank - 1, cache, budget)?.iter() {
+        for tail in search_maximal(space, section, rank - 1, cache, budget)?.iter() {
             budget.spend(1)?;
             let mut is_maximal = true;
             for (_, carried) in &above {
-                is_maximal = is_maximal && !space.holds(carried, tail, budget)?;
+                is_maximal = is_maximal && !space.contains_product(carried, tail, budget)?;
             }
             if is_maximal {
                 products.push([*first].iter().chain(tail).copied().collect());

@@ -7,7 +7,7 @@
 //! - *subscript scheme*: every constrained component is one integer. It represents a single read.
 //! - *interval scheme*: every constrained component is an [`Interval`]. It represents a term of a specification.
 //! - *index scheme*: every constrained component is a finite set of integers. It generalises the other two.
-//! - *union normal form* ([`Unf`]): a finite union of schemes of equal rank.
+//! - *union normal form* ([`UnionNormalForm`]): a finite union of schemes of equal rank.
 //! - *printable*: an interval that one region constant denotes (`pointed`, `backward`, `forward`, `centered`,
 //!   `shifted`, `fixed`).
 //! - *elongate*: extend a read to the origin, giving the least enclosing product of intervals that touch the origin or
@@ -15,7 +15,7 @@
 //! - *coalesce*, *join*: merge schemes that differ in one dimension. *Split* is the inverse, for intervals that are not
 //!   printable.
 //!
-//! [`infer_regions`] turns the reads of one array into an [`Inferred`]. [`Unf::uncovered`] tests inclusion, for
+//! [`infer_regions`] turns the reads of one array into an [`InferredRegions`]. [`UnionNormalForm::find_uncovered`] tests inclusion, for
 //! checking specifications.
 
 mod budget;
@@ -34,12 +34,15 @@ mod staircase;
 mod tests;
 mod unf;
 
-pub use budget::{Budget, Exhausted};
+pub use budget::{Budget, BudgetExhausted};
 pub use extent::Extent;
-pub use infer::{Inferred, RegionLanguage, infer_regions, shortest};
+pub use infer::{InferredRegions, RegionLanguage, infer_regions, shortest_cover};
 pub use integers::IntegerSet;
 pub use interval::{Interval, IntervalKind};
-pub use line::{ANY_FIXED, DecodedIndex, Direction, HIGHEST_DIMENSION, REACH, SOME_FIXED, integers_of, offsets_along};
+pub use line::{
+    ANY_FIXED, DecodedIndex, Direction, MAX_DIMENSION, MAX_ENCODED_MAGNITUDE, UNKNOWN_FIXED, encoded_offset_range,
+    encoded_range,
+};
 pub use scheme::{Component, IndexScheme, IntervalScheme, Scheme, SubscriptScheme};
 pub use simplify::{coalesce, elongate, join, split};
-pub use unf::Unf;
+pub use unf::UnionNormalForm;

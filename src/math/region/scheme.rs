@@ -3,7 +3,7 @@
 use super::extent::Extent;
 use super::integers::IntegerSet;
 use super::interval::Interval;
-use super::line::integers_of;
+use super::line::encoded_range;
 
 /// The constraint on one dimension of a Cartesian product (`Scheme`).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -11,15 +11,15 @@ pub enum Component<T> {
     /// The dimension is constrained to a set.
     Within(T),
     /// The dimension is unconstrained, so it contains every integer.
-    Every,
+    Unconstrained,
 }
 
 impl<T: Extent> Component<T> {
     /// Returns the intersection of the two components, or `None` if it is empty.
     pub fn intersection(&self, other: &Self) -> Option<Self> {
         match (self, other) {
-            (Component::Every, _) => Some(other.clone()),
-            (_, Component::Every) => Some(self.clone()),
+            (Component::Unconstrained, _) => Some(other.clone()),
+            (_, Component::Unconstrained) => Some(self.clone()),
             (Component::Within(left), Component::Within(right)) => left.intersection(right).map(Component::Within),
         }
     }
@@ -27,17 +27,17 @@ impl<T: Extent> Component<T> {
     /// Returns whether this component is a subset of `other`.
     pub fn is_subset(&self, other: &Self) -> bool {
         match (self, other) {
-            (_, Component::Every) => true,
-            (Component::Every, _) => false,
+            (_, Component::Unconstrained) => true,
+            (Component::Unconstrained, _) => false,
             (Component::Within(left), Component::Within(right)) => left.is_subset(right),
         }
     }
 
     /// Returns whether the set contains `value`.
-    pub fn holds(&self, value: i64) -> bool {
+    pub fn contains(&self, value: i64) -> bool {
         match self {
-            Component::Every => true,
-            Component::Within(set) => set.holds(value),
+            Component::Unconstrained => true,
+            Component::Within(set) => set.contains_value(value),
         }
     }
 }
@@ -46,14 +46,14 @@ impl<T> Component<T> {
     /// Converts the component's set to another representation.
     pub fn map<U>(&self, form: impl FnOnce(&T) -> U) -> Component<U> {
         match self {
-            Component::Every => Component::Every,
+            Component::Unconstrained => Component::Unconstrained,
             Component::Within(set) => Component::Within(form(set)),
         }
     }
 
     /// Whether the dimension is unconstrained.
-    pub fn is_every(&self) -> bool {
-        matches!(self, Component::Every)
+    pub fn is_unconstrained(&self) -> bool {
+        matches!(self, Component::Unconstrained)
     }
 }
 
@@ -80,8 +80,8 @@ impl<T: Extent> Scheme<T> {
     }
 
     /// Returns the scheme that contains every point of the given rank.
-    pub fn every(rank: usize) -> Self {
-        Scheme { components: vec![Component::Every; rank] }
+    pub fn unconstrained(rank: usize) -> Self {
+        Scheme { components: vec![Component::Unconstrained; rank] }
     }
 
     /// Returns the number of dimensions.
@@ -90,8 +90,8 @@ impl<T: Extent> Scheme<T> {
     }
 
     /// Returns whether every dimension of the scheme is unconstrained.
-    pub fn is_every(&self) -> bool {
-        self.components.iter().all(Component::is_every)
+    pub fn is_unconstrained(&self) -> bool {
+        self.components.iter().all(Component::is_unconstrained)
     }
 
     /// Returns the intersection of two schemes of equal rank, or `None` if it is empty.
@@ -101,7 +101,7 @@ impl<T: Extent> Scheme<T> {
     }
 
     /// Returns whether this scheme overlaps another scheme of equal rank.
-    pub fn meets(&self, other: &Self) -> bool {
+    pub fn overlaps(&self, other: &Self) -> bool {
         self.components.iter().zip(&other.components).all(|(left, right)| left.intersection(right).is_some())
     }
 
@@ -111,8 +111,8 @@ impl<T: Extent> Scheme<T> {
     }
 
     /// Returns whether the scheme contains a vector, which must have the same rank.
-    pub fn holds(&self, point: &[i64]) -> bool {
-        self.components.iter().zip(point).all(|(component, value)| component.holds(*value))
+    pub fn contains(&self, point: &[i64]) -> bool {
+        self.components.iter().zip(point).all(|(component, value)| component.contains(*value))
     }
 
     /// Converts the set in every constrained dimension to another representation.
@@ -124,14 +124,14 @@ impl<T: Extent> Scheme<T> {
 impl IntervalScheme {
     /// Returns the number of constrained dimensions, which equals the number of region constants in the printed
     /// product.
-    pub fn constants(&self) -> usize {
-        self.components.iter().filter(|component| !component.is_every()).count()
+    pub fn constant_count(&self) -> usize {
+        self.components.iter().filter(|component| !component.is_unconstrained()).count()
     }
 
     /// Returns the number of elements in the scheme, ignoring unconstrained dimensions.
     pub fn size(&self) -> u128 {
         let factor = |component: &Component<Interval>| match component {
-            Component::Every => 1,
+            Component::Unconstrained => 1,
             Component::Within(interval) => u128::from(interval.size()),
         };
         self.components.iter().fold(1, |size, component| size.saturating_mul(factor(component)))
@@ -146,6 +146,6 @@ impl IntervalScheme {
 impl SubscriptScheme {
     /// Converts the scheme to an `IndexScheme`, in which each constrained dimension is a set of integers.
     pub fn to_index(&self) -> IndexScheme {
-        self.map(|code| IntegerSet::range(integers_of(*code)))
+        self.map(|code| IntegerSet::range(encoded_range(*code)))
     }
 }

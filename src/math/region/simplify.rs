@@ -5,28 +5,28 @@ use super::integers::IntegerSet;
 use super::interval::Interval;
 use super::line::DecodedIndex;
 use super::scheme::{Component, IntervalScheme, Scheme, SubscriptScheme};
-use super::unf::Unf;
+use super::unf::UnionNormalForm;
 use std::collections::BTreeMap;
 
 /// Extends a read to the origin in each dimension, so that offset 3 becomes the interval `[1..3]`. The result is the
 /// smallest product that contains the read and whose intervals touch the origin or are fixed.
 pub fn elongate(read: &SubscriptScheme) -> IntervalScheme {
-    read.map(|code| Interval::reaching(DecodedIndex::decode(*code)))
+    read.map(|code| Interval::spanning_to(DecodedIndex::decode(*code)))
 }
 
 /// Repeatedly merges two schemes that differ in only one dimension, until no such pair remains. The set is unchanged,
 /// and the result does not depend on the order of the schemes.
-pub fn coalesce(union: Unf<IntegerSet>) -> Unf<IntegerSet> {
+pub fn coalesce(union: UnionNormalForm<IntegerSet>) -> UnionNormalForm<IntegerSet> {
     merge(union, |left, right| Some(left.union(right)))
 }
 
 /// Repeatedly merges two interval schemes that differ in only one dimension, if the union of their intervals there is
 /// an interval. The set is unchanged.
-pub fn join(union: Unf<Interval>) -> Unf<Interval> {
+pub fn join(union: UnionNormalForm<Interval>) -> UnionNormalForm<Interval> {
     merge(union, Interval::hull)
 }
 
-fn merge<T: Extent>(union: Unf<T>, unite: impl Fn(&T, &T) -> Option<T>) -> Unf<T> {
+fn merge<T: Extent>(union: UnionNormalForm<T>, unite: impl Fn(&T, &T) -> Option<T>) -> UnionNormalForm<T> {
     let rank = union.rank();
     let mut current = union;
     loop {
@@ -36,7 +36,7 @@ fn merge<T: Extent>(union: Unf<T>, unite: impl Fn(&T, &T) -> Option<T>) -> Unf<T
             for scheme in current.schemes() {
                 let mut other_components = scheme.components.clone();
                 let component = other_components.remove(dimension);
-                add(groups.entry(other_components).or_default(), component, &unite);
+                insert_merging(groups.entry(other_components).or_default(), component, &unite);
             }
             let rebuilt = groups.into_iter().flat_map(|(other_components, merged)| {
                 merged.into_iter().map(move |component| {
@@ -45,7 +45,7 @@ fn merge<T: Extent>(union: Unf<T>, unite: impl Fn(&T, &T) -> Option<T>) -> Unf<T
                     Scheme::new(components)
                 })
             });
-            current = Unf::new(rank, rebuilt);
+            current = UnionNormalForm::new(rank, rebuilt);
         }
         current = current.drop_subsumed();
         if current.schemes().len() == before {
@@ -56,10 +56,14 @@ fn merge<T: Extent>(union: Unf<T>, unite: impl Fn(&T, &T) -> Option<T>) -> Unf<T
 
 /// Adds `new` to `sets`, a list in which no two sets can be merged. `new` is first merged with every set for which
 /// `unite` returns a union.
-fn add<T: Extent>(sets: &mut Vec<Component<T>>, mut new: Component<T>, unite: &impl Fn(&T, &T) -> Option<T>) {
+fn insert_merging<T: Extent>(
+    sets: &mut Vec<Component<T>>,
+    mut new: Component<T>,
+    unite: &impl Fn(&T, &T) -> Option<T>,
+) {
     let united = |left: &Component<T>, right: &Component<T>| match (left, right) {
         (Component::Within(left), Component::Within(right)) => unite(left, right).map(Component::Within),
-        (Component::Every, _) | (_, Component::Every) => Some(Component::Every),
+        (Component::Unconstrained, _) | (_, Component::Unconstrained) => Some(Component::Unconstrained),
     };
     while let Some((position, union)) =
         sets.iter().enumerate().find_map(|(position, set)| Some((position, united(set, &new)?)))
@@ -77,7 +81,7 @@ pub fn split(scheme: &IntervalScheme) -> Vec<IntervalScheme> {
     for component in &scheme.components {
         let alternatives = match component {
             Component::Within(interval) => halves(interval).into_iter().map(Component::Within).collect(),
-            Component::Every => vec![Component::Every],
+            Component::Unconstrained => vec![Component::Unconstrained],
         };
         let extended = parts.iter().flat_map(|part: &Vec<Component<Interval>>| {
             alternatives.iter().map(move |last| part.iter().chain([last]).copied().collect())
@@ -91,5 +95,5 @@ fn halves(interval: &Interval) -> Vec<Interval> {
     let Some(direction) = interval.direction().filter(|_| !interval.is_printable()) else { return vec![*interval] };
     let zero = interval.contains_zero();
     let sides = [Interval::new(interval.lower(), 0, zero), Interval::new(0, interval.upper(), zero)];
-    sides.into_iter().flatten().filter_map(|side| side.along(direction)).collect()
+    sides.into_iter().flatten().filter_map(|side| side.with_direction(direction)).collect()
 }

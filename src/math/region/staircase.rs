@@ -12,7 +12,7 @@
 
 use rustc_hash::FxHashMap;
 
-use super::budget::{Budget, Exhausted};
+use super::budget::{Budget, BudgetExhausted};
 use super::interval::Interval;
 use super::line::{DecodedIndex, Direction};
 use super::maximal::Sections;
@@ -25,7 +25,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(super) type Corner = Vec<Component<DecodedIndex>>;
 
 /// The number of budget steps that is charged for sorting and copying one vector.
-const BOOKKEEPING: usize = 16;
+const STEPS_PER_VECTOR: usize = 16;
 
 /// A union of products of intervals that touch the origin or are fixed, represented by its sorted corners. The corners
 /// are the outermost vectors: none lies between another corner and the origin. The empty set has no corners.
@@ -38,15 +38,15 @@ pub(super) struct Staircase {
 /// `inner`.
 fn reaches(outer: &Component<DecodedIndex>, inner: &Component<DecodedIndex>) -> bool {
     let (outer, inner) = match (outer, inner) {
-        (Component::Every, _) => return true,
-        (_, Component::Every) => return false,
+        (Component::Unconstrained, _) => return true,
+        (_, Component::Unconstrained) => return false,
         (Component::Within(outer), Component::Within(inner)) => (outer, inner),
     };
     match (outer, inner) {
         (DecodedIndex::Offset(far_along, outer), DecodedIndex::Offset(near_along, inner)) => {
             far_along == near_along && outer.signum() == inner.signum() && outer.unsigned_abs() >= inner.unsigned_abs()
         }
-        (DecodedIndex::SomeFixed, inner) => inner.direction().is_none(),
+        (DecodedIndex::UnknownFixed, inner) => inner.direction().is_none(),
         (outer, inner) => outer == inner,
     }
 }
@@ -70,14 +70,14 @@ fn corner_reaches(outer: &Corner, inner: &Corner) -> bool {
 /// Returns a sort key for vectors. If a vector, extended to the origin, contains another vector, the first has the
 /// greater key. The key consists of the number of unconstrained dimensions, the number of unknown fixed indices, and
 /// the distance from the origin.
-fn distance(vector: &Corner) -> (usize, usize, u128) {
+fn distance_key(vector: &Corner) -> (usize, usize, u128) {
     let magnitude = |component: &Component<DecodedIndex>| match component {
         Component::Within(DecodedIndex::Offset(_, value)) => u128::from(value.unsigned_abs()),
-        Component::Within(DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::SomeFixed)
-        | Component::Every => 0,
+        Component::Within(DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::UnknownFixed)
+        | Component::Unconstrained => 0,
     };
-    let unknown = |component: &&Component<DecodedIndex>| **component == Component::Within(DecodedIndex::SomeFixed);
-    let unconstrained = vector.iter().filter(|component| component.is_every()).count();
+    let unknown = |component: &&Component<DecodedIndex>| **component == Component::Within(DecodedIndex::UnknownFixed);
+    let unconstrained = vector.iter().filter(|component| component.is_unconstrained()).count();
     (unconstrained, vector.iter().filter(unknown).count(), vector.iter().map(magnitude).sum())
 }
 
@@ -86,29 +86,32 @@ type HalfAxis = Option<(Direction, i64)>;
 
 /// Returns the loop variable and the side of the origin for each component of a vector, or `None` if a component is
 /// unconstrained.
-fn sides(vector: &Corner) -> Option<Vec<HalfAxis>> {
+fn half_axes(vector: &Corner) -> Option<Vec<HalfAxis>> {
     let side = |component: &Component<DecodedIndex>| match component {
         Component::Within(DecodedIndex::Offset(direction, value)) => Some(Some((*direction, value.signum()))),
-        Component::Within(DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::SomeFixed) => Some(None),
-        Component::Every => None,
+        Component::Within(DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::UnknownFixed) => Some(None),
+        Component::Unconstrained => None,
     };
     vector.iter().map(side).collect()
 }
 
 impl Staircase {
     /// Returns the smallest staircase that contains all the given vectors.
-    pub(super) fn around(vectors: impl IntoIterator<Item = Corner>, budget: &mut Budget) -> Result<Self, Exhausted> {
+    pub(super) fn enclosing(
+        vectors: impl IntoIterator<Item = Corner>,
+        budget: &mut Budget,
+    ) -> Result<Self, BudgetExhausted> {
         let distinct: BTreeSet<Corner> = vectors.into_iter().collect();
         let mut farthest_first: Vec<Corner> = distinct.into_iter().collect();
-        farthest_first.sort_by_cached_key(|vector| Reverse(distance(vector)));
+        farthest_first.sort_by_cached_key(|vector| Reverse(distance_key(vector)));
         // Only a farther vector can reach this one, so it is enough to test those already retained. A vector without
         // unconstrained dimensions reaches only vectors on the same sides, while the others may reach any.
         let mut by_sides: FxHashMap<Vec<HalfAxis>, Vec<Corner>> = FxHashMap::default();
         let mut unconstrained: Vec<Corner> = Vec::new();
         for vector in farthest_first {
-            let sides = sides(&vector);
+            let sides = half_axes(&vector);
             let same_side_corners = sides.as_ref().and_then(|sides| by_sides.get(sides)).map_or(&[][..], Vec::as_slice);
-            budget.spend(same_side_corners.len() + unconstrained.len() + BOOKKEEPING)?;
+            budget.spend(same_side_corners.len() + unconstrained.len() + STEPS_PER_VECTOR)?;
             if same_side_corners.iter().chain(&unconstrained).any(|corner| corner_reaches(corner, &vector)) {
                 continue;
             }
@@ -132,7 +135,7 @@ impl Staircase {
         self.corners.is_empty()
     }
 
-    fn intersection(&self, other: &Self, budget: &mut Budget) -> Result<Self, Exhausted> {
+    fn intersection(&self, other: &Self, budget: &mut Budget) -> Result<Self, BudgetExhausted> {
         if self == other {
             return Ok(self.clone());
         }
@@ -141,17 +144,17 @@ impl Staircase {
         let common = |(left, right): (&Corner, &Corner)| -> Option<Corner> {
             left.iter().zip(right).map(|(left, right)| meet(left, right)).collect()
         };
-        Staircase::around(pairs.filter_map(common), budget)
+        Staircase::enclosing(pairs.filter_map(common), budget)
     }
 
     /// Returns the slice of the staircase in which the first dimension equals `value`. The slice has one dimension
     /// fewer.
-    fn section(&self, value: &Component<DecodedIndex>, budget: &mut Budget) -> Result<Self, Exhausted> {
+    fn section(&self, value: &Component<DecodedIndex>, budget: &mut Budget) -> Result<Self, BudgetExhausted> {
         let tails = self.corners.iter().filter_map(|corner| {
             let (first, tail) = corner.split_first()?;
             reaches(first, value).then(|| tail.to_vec())
         });
-        Staircase::around(tails, budget)
+        Staircase::enclosing(tails, budget)
     }
 }
 
@@ -167,7 +170,7 @@ impl Sections for Staircases {
 
     /// Returns the candidate intervals for the first dimension of a maximal product. Their depths are taken from the
     /// corners of the staircase, because no other depth can be maximal.
-    fn first_components(&self, set: &Staircase, _: &mut Budget) -> Result<Vec<Component<Interval>>, Exhausted> {
+    fn first_components(&self, set: &Staircase, _: &mut Budget) -> Result<Vec<Component<Interval>>, BudgetExhausted> {
         let mut directions: BTreeMap<Direction, BTreeSet<i64>> = BTreeMap::new();
         let mut fixed: BTreeSet<DecodedIndex> = BTreeSet::new();
         for first in set.corners.iter().filter_map(|corner| corner.first()) {
@@ -176,12 +179,12 @@ impl Sections for Staircases {
                     directions.entry(direction).or_default().insert(value);
                 }
                 Component::Within(index) => drop(fixed.insert(index)),
-                Component::Every => {}
+                Component::Unconstrained => {}
             }
         }
         let origin_intervals = directions.iter().flat_map(|(direction, values)| touching_intervals(*direction, values));
         let intervals = origin_intervals.chain(fixed.into_iter().map(Interval::from_index));
-        Ok(intervals.map(Component::Within).chain([Component::Every]).collect())
+        Ok(intervals.map(Component::Within).chain([Component::Unconstrained]).collect())
     }
 
     /// Intersects the slices of the staircase at the two ends of the given interval, and at the origin if the interval
@@ -191,10 +194,10 @@ impl Sections for Staircases {
         set: &Staircase,
         component: &Component<Interval>,
         budget: &mut Budget,
-    ) -> Result<Staircase, Exhausted> {
-        let Component::Within(interval) = component else { return set.section(&Component::Every, budget) };
+    ) -> Result<Staircase, BudgetExhausted> {
+        let Component::Within(interval) = component else { return set.section(&Component::Unconstrained, budget) };
         let mut common: Option<Staircase> = None;
-        for endpoint in interval.extremes() {
+        for endpoint in interval.extreme_indices() {
             let section = set.section(&Component::Within(endpoint), budget)?;
             common = Some(match common {
                 Some(earlier) => earlier.intersection(&section, budget)?,
@@ -218,24 +221,24 @@ fn touching_intervals(direction: Direction, values: &BTreeSet<i64>) -> Vec<Inter
     let sides = below.map(|value| (*value, 0)).chain(above.map(|value| (0, *value)));
     let bounds = sides.chain(centred_depths.iter().map(|depth| (-depth, *depth))).chain([(0, 0)]);
     let intervals = bounds.flat_map(|(lower, upper)| [true, false].map(|zero| Interval::new(lower, upper, zero)));
-    intervals.flatten().filter_map(|interval| interval.along(direction)).collect()
+    intervals.flatten().filter_map(|interval| interval.with_direction(direction)).collect()
 }
 
 /// Returns the largest staircase inside the union of the reads. A vector belongs to it if that vector and every offset
 /// between it and the origin are read.
-pub(super) fn exact_part(reads: &[Corner], budget: &mut Budget) -> Result<Staircase, Exhausted> {
+pub(super) fn exact_part(reads: &[Corner], budget: &mut Budget) -> Result<Staircase, BudgetExhausted> {
     let tails: Vec<&[Component<DecodedIndex>]> = reads.iter().map(Vec::as_slice).collect();
     exact_tails(&tails, budget)
 }
 
-fn exact_tails(tails: &[&[Component<DecodedIndex>]], budget: &mut Budget) -> Result<Staircase, Exhausted> {
+fn exact_tails(tails: &[&[Component<DecodedIndex>]], budget: &mut Budget) -> Result<Staircase, BudgetExhausted> {
     budget.spend(tails.len() + 1)?;
     let mut unconstrained = Vec::new();
     let mut tails_by_index: BTreeMap<DecodedIndex, Vec<&[Component<DecodedIndex>]>> = BTreeMap::new();
     for tail in tails {
         match tail.split_first() {
             Some((Component::Within(index), rest)) => tails_by_index.entry(*index).or_default().push(rest),
-            Some((Component::Every, rest)) => unconstrained.push(rest),
+            Some((Component::Unconstrained, rest)) => unconstrained.push(rest),
             // No dimension is left: the section holds its one (empty) vector.
             None => return Ok(Staircase { corners: vec![Vec::new()] }),
         }
@@ -245,9 +248,9 @@ fn exact_tails(tails: &[&[Component<DecodedIndex>]], budget: &mut Budget) -> Res
         corners.extend(section.corners.iter().map(|tail| [first].iter().chain(tail).copied().collect::<Corner>()));
     };
     if !unconstrained.is_empty() {
-        extend(Component::Every, &exact_tails(&unconstrained, budget)?);
+        extend(Component::Unconstrained, &exact_tails(&unconstrained, budget)?);
     }
-    let any_fixed = tails_by_index.get(&DecodedIndex::SomeFixed).cloned().unwrap_or_default();
+    let any_fixed = tails_by_index.get(&DecodedIndex::UnknownFixed).cloned().unwrap_or_default();
     let section = |index: DecodedIndex, budget: &mut Budget| match tails_by_index.get(&index) {
         Some(own_tails) => {
             let above = if matches!(index, DecodedIndex::Fixed(_) | DecodedIndex::Named(_)) {
@@ -284,5 +287,5 @@ fn exact_tails(tails: &[&[Component<DecodedIndex>]], budget: &mut Budget) -> Res
             value += sign;
         }
     }
-    Staircase::around(corners, budget)
+    Staircase::enclosing(corners, budget)
 }

@@ -1,37 +1,37 @@
 //! Union normal form: a finite union of Cartesian products (schemes) of equal rank. It supports union, intersection and
 //! an exact subset test.
 
-use super::budget::{Budget, Exhausted};
+use super::budget::{Budget, BudgetExhausted};
 use super::extent::Extent;
 use super::integers::IntegerSet;
 use super::interval::Interval;
-use super::line::integers_of;
+use super::line::encoded_range;
 use super::scheme::{Component, IndexScheme, Scheme};
 use std::rc::Rc;
 
 /// A set of index vectors in union normal form: a finite union of Cartesian products (schemes) of equal rank. The empty
 /// union is the empty set.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct Unf<T> {
+pub struct UnionNormalForm<T> {
     rank: usize,
     schemes: Vec<Scheme<T>>,
 }
 
-impl<T: Extent> Unf<T> {
+impl<T: Extent> UnionNormalForm<T> {
     /// Creates the union of the given schemes. A scheme whose rank is not `rank` is ignored.
     pub fn new(rank: usize, schemes: impl IntoIterator<Item = Scheme<T>>) -> Self {
         let schemes: Vec<_> = schemes.into_iter().filter(|scheme| scheme.rank() == rank).collect();
-        Unf { rank, schemes }
+        UnionNormalForm { rank, schemes }
     }
 
     /// Returns the empty set.
     pub fn empty(rank: usize) -> Self {
-        Unf { rank, schemes: Vec::new() }
+        UnionNormalForm { rank, schemes: Vec::new() }
     }
 
     /// Returns the union that contains every point of the given rank.
-    pub fn every(rank: usize) -> Self {
-        Unf { rank, schemes: vec![Scheme::every(rank)] }
+    pub fn unconstrained(rank: usize) -> Self {
+        UnionNormalForm { rank, schemes: vec![Scheme::unconstrained(rank)] }
     }
 
     /// Returns the number of dimensions.
@@ -50,19 +50,19 @@ impl<T: Extent> Unf<T> {
     }
 
     /// Returns whether the union contains a vector.
-    pub fn holds(&self, point: &[i64]) -> bool {
-        self.schemes.iter().any(|scheme| scheme.holds(point))
+    pub fn contains(&self, point: &[i64]) -> bool {
+        self.schemes.iter().any(|scheme| scheme.contains(point))
     }
 
     /// Returns the union of this set and `other`.
     pub fn union(&self, other: &Self) -> Self {
-        Unf::new(self.rank, self.schemes.iter().chain(&other.schemes).cloned())
+        UnionNormalForm::new(self.rank, self.schemes.iter().chain(&other.schemes).cloned())
     }
 
     /// Returns the intersection of this set and `other`, by intersecting every pair of their schemes.
     pub fn intersection(&self, other: &Self) -> Self {
         let pairs = self.schemes.iter().flat_map(|left| other.schemes.iter().map(move |right| (left, right)));
-        Unf::new(self.rank, pairs.filter_map(|(left, right)| left.intersection(right)))
+        UnionNormalForm::new(self.rank, pairs.filter_map(|(left, right)| left.intersection(right)))
     }
 
     /// Removes each scheme that is a subset of another scheme, and sorts the rest. The set is unchanged.
@@ -72,34 +72,34 @@ impl<T: Extent> Unf<T> {
         let schemes = &self.schemes;
         let maximal =
             |scheme: &&Scheme<T>| !schemes.iter().any(|candidate| *scheme != candidate && scheme.is_subset(candidate));
-        Unf { rank: self.rank, schemes: schemes.iter().filter(maximal).cloned().collect() }
+        UnionNormalForm { rank: self.rank, schemes: schemes.iter().filter(maximal).cloned().collect() }
     }
 
     /// Converts the set in every constrained dimension to another representation.
-    pub fn map<U: Extent>(&self, mut form: impl FnMut(&T) -> U) -> Unf<U> {
-        Unf { rank: self.rank, schemes: self.schemes.iter().map(|scheme| scheme.map(&mut form)).collect() }
+    pub fn map<U: Extent>(&self, mut form: impl FnMut(&T) -> U) -> UnionNormalForm<U> {
+        UnionNormalForm { rank: self.rank, schemes: self.schemes.iter().map(|scheme| scheme.map(&mut form)).collect() }
     }
 }
 
-impl Unf<i64> {
+impl UnionNormalForm<i64> {
     /// Converts the union to a union of `IndexScheme`s, in which each constrained dimension is a set of integers.
-    pub fn to_index(&self) -> Unf<IntegerSet> {
-        self.map(|code| IntegerSet::range(integers_of(*code)))
+    pub fn to_index(&self) -> UnionNormalForm<IntegerSet> {
+        self.map(|code| IntegerSet::range(encoded_range(*code)))
     }
 }
 
-impl Unf<Interval> {
+impl UnionNormalForm<Interval> {
     /// Converts the union to a union of `IndexScheme`s, in which each constrained dimension is a set of integers.
-    pub fn to_index(&self) -> Unf<IntegerSet> {
+    pub fn to_index(&self) -> UnionNormalForm<IntegerSet> {
         self.map(Interval::to_integers)
     }
 }
 
-impl Unf<IntegerSet> {
+impl UnionNormalForm<IntegerSet> {
     /// Returns the elements of this union that are not in `other`. The remainder of each scheme is split into disjoint
     /// schemes.
-    pub fn difference(&self, other: &Self, budget: &mut Budget) -> Result<Self, Exhausted> {
-        let mut rest = Unf::empty(self.rank);
+    pub fn difference(&self, other: &Self, budget: &mut Budget) -> Result<Self, BudgetExhausted> {
+        let mut rest = UnionNormalForm::empty(self.rank);
         for scheme in &self.schemes {
             subtract(scheme, &other.schemes, budget, &mut |part| {
                 rest.schemes.push(part);
@@ -111,7 +111,7 @@ impl Unf<IntegerSet> {
 
     /// Returns a scheme that lies inside this union and is disjoint from `other`, or `None` if this union is a subset
     /// of `other`.
-    pub fn uncovered(&self, other: &Self, budget: &mut Budget) -> Result<Option<IndexScheme>, Exhausted> {
+    pub fn find_uncovered(&self, other: &Self, budget: &mut Budget) -> Result<Option<IndexScheme>, BudgetExhausted> {
         let mut uncovered_part = None;
         for scheme in &self.schemes {
             subtract(scheme, &other.schemes, budget, &mut |part| {
@@ -126,8 +126,8 @@ impl Unf<IntegerSet> {
     }
 
     /// Returns whether both unions denote the same set.
-    pub fn is_same_set(&self, other: &Self, budget: &mut Budget) -> Result<bool, Exhausted> {
-        Ok(self.uncovered(other, budget)?.is_none() && other.uncovered(self, budget)?.is_none())
+    pub fn is_same_set(&self, other: &Self, budget: &mut Budget) -> Result<bool, BudgetExhausted> {
+        Ok(self.find_uncovered(other, budget)?.is_none() && other.find_uncovered(self, budget)?.is_none())
     }
 }
 
@@ -141,12 +141,12 @@ fn subtract(
     covering_schemes: &[IndexScheme],
     budget: &mut Budget,
     visit: &mut dyn FnMut(IndexScheme) -> bool,
-) -> Result<(), Exhausted> {
+) -> Result<(), BudgetExhausted> {
     let mut pending: Vec<(IndexScheme, Rc<[&IndexScheme]>)> = vec![(scheme.clone(), covering_schemes.iter().collect())];
     while let Some((part, covering_schemes)) = pending.pop() {
         budget.spend(covering_schemes.len() + 1)?;
         let mut overlapping_schemes: Vec<_> =
-            covering_schemes.iter().copied().filter(|cover| part.meets(cover)).collect();
+            covering_schemes.iter().copied().filter(|cover| part.overlaps(cover)).collect();
         let cuts = |cover: &IndexScheme| {
             part.components
                 .iter()
@@ -163,14 +163,14 @@ fn subtract(
         };
         let nearest = overlapping_schemes.remove(position);
         let remaining: Rc<[&IndexScheme]> = overlapping_schemes.into();
-        pending.extend(outside(&part, nearest).into_iter().map(|piece| (piece, Rc::clone(&remaining))));
+        pending.extend(scheme_difference(&part, nearest).into_iter().map(|piece| (piece, Rc::clone(&remaining))));
     }
     Ok(())
 }
 
 /// Returns the elements of `scheme` that are not in the overlapping scheme `cover`, as disjoint schemes. There is at
 /// most one for each dimension.
-fn outside(scheme: &IndexScheme, cover: &IndexScheme) -> Vec<IndexScheme> {
+fn scheme_difference(scheme: &IndexScheme, cover: &IndexScheme) -> Vec<IndexScheme> {
     let mut parts = Vec::new();
     let mut core = scheme.clone();
     for (dimension, cover_component) in cover.components.iter().enumerate() {
@@ -195,7 +195,7 @@ fn component_difference(
 ) -> Option<Component<IntegerSet>> {
     let Component::Within(removed_set) = subtrahend else { return None };
     let rest = match minuend {
-        Component::Every => removed_set.complement(),
+        Component::Unconstrained => removed_set.complement(),
         Component::Within(set) => set.difference(removed_set),
     };
     rest.map(Component::Within)

@@ -84,7 +84,7 @@ impl<A, const N: usize> Affine<A, N> {
     }
 
     /// Returns the greatest common divisor of the coefficients, 0 if there are no terms, or `None` if it is 2^63.
-    pub fn divisor(&self) -> Option<i64> {
+    pub fn coefficient_gcd(&self) -> Option<i64> {
         let divisor = self
             .terms
             .iter()
@@ -95,7 +95,7 @@ impl<A, const N: usize> Affine<A, N> {
 
     /// Divides the sum by a positive common divisor of its coefficients, rounding the constant down.
     #[must_use]
-    pub fn divided(mut self, divisor: i64) -> Self {
+    pub fn divided_by(mut self, divisor: i64) -> Self {
         if divisor == 1 {
             return self;
         }

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use super::shared::Shared;
-use super::term::{SymbolicVariable, Term, any_place, difference, substitute, value_of};
+use super::term::{SymbolicVariable, Term, any_variable, difference, evaluate_term, substitute};
 
 /// A condition in negation normal form.
 ///
@@ -55,23 +55,23 @@ impl Condition {
             };
             return if is_true { Condition::True } else { Condition::False };
         }
-        normalised(relation, term)
+        normalised_comparison(relation, term)
     }
 
     /// Builds `left <= right`. Returns `None` if a coefficient or constant would be too large.
     pub fn at_most(left: &Term, right: &Term) -> Option<Condition> {
-        bounded(difference(right, left)?).map(|term| Condition::compare(Relation::NotNegative, term))
+        within_magnitude_limit(difference(right, left)?).map(|term| Condition::compare(Relation::NotNegative, term))
     }
 
     /// Builds `left < right`. Returns `None` if a coefficient or constant would be too large.
     pub fn less(left: &Term, right: &Term) -> Option<Condition> {
         let distance = difference(right, left)?.checked_add_constant(-1)?;
-        bounded(distance).map(|term| Condition::compare(Relation::NotNegative, term))
+        within_magnitude_limit(distance).map(|term| Condition::compare(Relation::NotNegative, term))
     }
 
     /// Builds `left == right`. Returns `None` if a coefficient or constant would be too large.
     pub fn equal(left: &Term, right: &Term) -> Option<Condition> {
-        bounded(difference(left, right)?).map(|term| Condition::compare(Relation::Zero, term))
+        within_magnitude_limit(difference(left, right)?).map(|term| Condition::compare(Relation::Zero, term))
     }
 
     /// Returns the negation.
@@ -83,7 +83,7 @@ impl Condition {
             Condition::Compare(Relation::NotNegative, term) => term.negation(|| {
                 // The numbers are far from overflowing, and the negated term is normalised too.
                 let negative = Term::clone(term).checked_mul(-1).and_then(|term| term.checked_add_constant(-1));
-                Condition::Compare(Relation::NotNegative, compared(negative.unwrap_or_default()))
+                Condition::Compare(Relation::NotNegative, share_term(negative.unwrap_or_default()))
             }),
             Condition::Compare(Relation::Zero, term) => Condition::Compare(Relation::NotZero, term.clone()),
             Condition::Compare(Relation::NotZero, term) => Condition::Compare(Relation::Zero, term.clone()),
@@ -117,7 +117,7 @@ impl Condition {
 
     /// Builds a conjunction.
     pub fn all(parts: impl IntoIterator<Item = Condition>) -> Condition {
-        let mut flat = match flattened(true, parts) {
+        let mut flat = match flatten_parts(true, parts) {
             ControlFlow::Continue(flat) => flat,
             ControlFlow::Break(result) => return result,
         };
@@ -127,17 +127,17 @@ impl Condition {
         match flat.len() {
             0 => Condition::True,
             1 => flat.remove(0),
-            _ => Condition::All(connected(flat)),
+            _ => Condition::All(share_parts(flat)),
         }
     }
 
     /// Builds a disjunction.
     pub fn any(parts: impl IntoIterator<Item = Condition>) -> Condition {
-        let mut flat = match flattened(false, parts) {
+        let mut flat = match flatten_parts(false, parts) {
             ControlFlow::Continue(flat) => flat,
             ControlFlow::Break(result) => return result,
         };
-        while let Some((first, second, merged)) = mergeable(&flat) {
+        while let Some((first, second, merged)) = find_mergeable(&flat) {
             flat.remove(second);
             flat.remove(first);
             match merged {
@@ -151,7 +151,7 @@ impl Condition {
         match flat.len() {
             0 => Condition::False,
             1 => flat.remove(0),
-            _ => Condition::Any(connected(flat)),
+            _ => Condition::Any(share_parts(flat)),
         }
     }
 
@@ -190,13 +190,15 @@ impl Condition {
     pub fn substitute(&self, replace: &dyn Fn(SymbolicVariable) -> Option<Term>) -> Option<Condition> {
         Some(match self {
             Condition::True | Condition::False => self.clone(),
-            Condition::Compare(_, term) if !any_place(term, &mut |variable| replace(variable).is_some()) => {
+            Condition::Compare(_, term) if !any_variable(term, &mut |variable| replace(variable).is_some()) => {
                 self.clone()
             }
-            Condition::Compare(relation, term) => Condition::compare(*relation, bounded(substitute(term, replace)?)?),
+            Condition::Compare(relation, term) => {
+                Condition::compare(*relation, within_magnitude_limit(substitute(term, replace)?)?)
+            }
             Condition::Logical(variable, value) => match replace(*variable) {
                 None => self.clone(),
-                Some(term) => truth(&term, *value)?,
+                Some(term) => boolean_condition(&term, *value)?,
             },
             Condition::All(parts) | Condition::Any(parts) => {
                 let mut new_parts: SmallVec<[_; 8]> = SmallVec::new();
@@ -213,43 +215,43 @@ impl Condition {
     }
 
     /// Appends the condition's variables to a list, including the Boolean ones.
-    pub fn places(&self, variables: &mut Vec<SymbolicVariable>) {
-        self.each_place(|variable| variables.push(variable));
+    pub fn collect_variables(&self, variables: &mut Vec<SymbolicVariable>) {
+        self.for_each_variable(|variable| variables.push(variable));
     }
 
     /// Returns whether a variable occurs in the condition.
     pub fn mentions(&self, variable: SymbolicVariable) -> bool {
-        self.place_bits() & bit(variable) != 0
+        self.variable_mask() & variable_bit(variable) != 0
             && match self {
                 Condition::All(parts) | Condition::Any(parts) => parts.iter().any(|part| part.mentions(variable)),
-                _ => self.any_place(&mut |candidate| candidate == variable),
+                _ => self.any_variable(&mut |candidate| candidate == variable),
             }
     }
 
-    fn place_bits(&self) -> u64 {
+    fn variable_mask(&self) -> u64 {
         match self {
             Condition::True | Condition::False => 0,
-            Condition::Compare(_, term) => term.place_bits(),
-            Condition::Logical(variable, _) => bit(*variable),
-            Condition::All(parts) | Condition::Any(parts) => parts.place_bits(),
+            Condition::Compare(_, term) => term.variable_mask(),
+            Condition::Logical(variable, _) => variable_bit(*variable),
+            Condition::All(parts) | Condition::Any(parts) => parts.variable_mask(),
         }
     }
 
     /// Visits each occurrence of a variable.
-    pub fn each_place(&self, mut visit: impl FnMut(SymbolicVariable)) {
-        self.any_place(&mut |variable| {
+    pub fn for_each_variable(&self, mut visit: impl FnMut(SymbolicVariable)) {
+        self.any_variable(&mut |variable| {
             visit(variable);
             false
         });
     }
 
     /// Returns whether any variable of the condition passes a test.
-    pub fn any_place(&self, test: &mut impl FnMut(SymbolicVariable) -> bool) -> bool {
+    pub fn any_variable(&self, test: &mut impl FnMut(SymbolicVariable) -> bool) -> bool {
         match self {
             Condition::True | Condition::False => false,
-            Condition::Compare(_, term) => any_place(term, test),
+            Condition::Compare(_, term) => any_variable(term, test),
             Condition::Logical(variable, _) => test(*variable),
-            Condition::All(parts) | Condition::Any(parts) => parts.iter().any(|part| part.any_place(test)),
+            Condition::All(parts) | Condition::Any(parts) => parts.iter().any(|part| part.any_variable(test)),
         }
     }
 
@@ -268,12 +270,12 @@ impl Condition {
 
     /// Evaluates the condition with short-circuiting. Returns `None` on overflow or division by 0 in a part that is
     /// evaluated.
-    pub fn holds(&self, values: &impl Fn(SymbolicVariable) -> i64) -> Option<bool> {
+    pub fn evaluate(&self, values: &impl Fn(SymbolicVariable) -> i64) -> Option<bool> {
         match self {
             Condition::True => Some(true),
             Condition::False => Some(false),
             Condition::Compare(relation, term) => {
-                let value = value_of(term, values)?;
+                let value = evaluate_term(term, values)?;
                 Some(match relation {
                     Relation::NotNegative => value >= 0,
                     Relation::Zero => value == 0,
@@ -283,7 +285,7 @@ impl Condition {
             Condition::Logical(variable, value) => Some((values(*variable) != 0) == *value),
             Condition::All(parts) | Condition::Any(parts) => {
                 let neutral = Some(matches!(self, Condition::All(_)));
-                parts.iter().map(|part| part.holds(values)).find(|value| *value != neutral).unwrap_or(neutral)
+                parts.iter().map(|part| part.evaluate(values)).find(|value| *value != neutral).unwrap_or(neutral)
             }
         }
     }
@@ -291,7 +293,7 @@ impl Condition {
 
 /// Flattens and sorts the parts of a conjunction (`is_conjunction`) or disjunction. Returns `Break` with the constant result if
 /// one part determines it.
-fn flattened(
+fn flatten_parts(
     is_conjunction: bool,
     parts: impl IntoIterator<Item = Condition>,
 ) -> ControlFlow<Condition, Vec<Condition>> {
@@ -318,13 +320,13 @@ fn flattened(
 }
 
 /// Returns the term if its coefficients and constant are small enough to transform comparisons without overflow.
-fn bounded(term: Term) -> Option<Term> {
+fn within_magnitude_limit(term: Term) -> Option<Term> {
     let is_small = |number: i64| number.unsigned_abs() <= MAX_MAGNITUDE;
     (is_small(term.constant_term()) && term.terms().all(|(_, factor)| is_small(factor))).then_some(term)
 }
 
 /// Builds the condition that a Boolean term has the given value.
-fn truth(term: &Term, value: bool) -> Option<Condition> {
+fn boolean_condition(term: &Term, value: bool) -> Option<Condition> {
     use super::term::Atom;
     if let Some(number) = term.as_constant() {
         return Some(if (number != 0) == value { Condition::True } else { Condition::False });
@@ -354,7 +356,7 @@ fn is_simple(condition: &Condition) -> bool {
 /// Returns whether the sorted `parts` contain both a comparison or Boolean variable and its negation.
 fn has_complements(parts: &[Condition]) -> bool {
     let bits: SmallVec<[u64; 16]> =
-        parts.iter().take_while(|part| is_simple(part)).map(Condition::place_bits).collect();
+        parts.iter().take_while(|part| is_simple(part)).map(Condition::variable_mask).collect();
     (0..bits.len()).any(|position| {
         (0..position).any(|earlier_position| {
             bits[position] == bits[earlier_position] && parts[position].is_negated_by(&parts[earlier_position])
@@ -364,54 +366,54 @@ fn has_complements(parts: &[Condition]) -> bool {
 
 /// Divides a comparison by the common divisor of its coefficients. An equality is negated if necessary to make its
 /// first coefficient positive.
-fn normalised(relation: Relation, mut term: Term) -> Condition {
+fn normalised_comparison(relation: Relation, mut term: Term) -> Condition {
     let is_order = relation == Relation::NotNegative;
-    if let Some(divisor @ 2..) = term.divisor() {
+    if let Some(divisor @ 2..) = term.coefficient_gcd() {
         if !is_order && term.constant_term() % divisor != 0 {
             return if relation == Relation::Zero { Condition::False } else { Condition::True };
         }
-        term = term.divided(divisor);
+        term = term.divided_by(divisor);
     }
     if !is_order && term.terms().next().is_some_and(|(_, factor)| factor < 0) {
         term = term.clone().checked_mul(-1).unwrap_or(term);
     }
-    Condition::Compare(relation, compared(term))
+    Condition::Compare(relation, share_term(term))
 }
 
 /// Wraps the parts of a conjunction or disjunction in a shared node that caches their size and variables.
-fn connected(parts: Vec<Condition>) -> Shared<Vec<Condition>, Condition> {
+fn share_parts(parts: Vec<Condition>) -> Shared<Vec<Condition>, Condition> {
     let size = parts.iter().map(Condition::size).sum();
-    let variable_bits = parts.iter().fold(0, |bits, part| bits | part.place_bits());
+    let variable_bits = parts.iter().fold(0, |bits, part| bits | part.variable_mask());
     Shared::new(parts, size, variable_bits)
 }
 
 /// Wraps the term of a comparison in a shared node that caches its variables.
-fn compared(term: Term) -> Shared<Term, Condition> {
+fn share_term(term: Term) -> Shared<Term, Condition> {
     let mut variable_bits = 0;
-    any_place(&term, &mut |variable| {
-        variable_bits |= bit(variable);
+    any_variable(&term, &mut |variable| {
+        variable_bits |= variable_bit(variable);
         false
     });
     Shared::new(term, 1, variable_bits)
 }
 
 /// Maps a variable to one of 64 bits.
-fn bit(variable: SymbolicVariable) -> u64 {
+fn variable_bit(variable: SymbolicVariable) -> u64 {
     1 << (variable.0 % 64)
 }
 
 /// Finds two disjuncts that can be merged, and returns their indices and the merged condition. Two disjuncts can be
 /// merged if one subsumes the other, or if they have the forms `a and c` and `a and not c`.
-fn mergeable(parts: &[Condition]) -> Option<(usize, usize, Condition)> {
+fn find_mergeable(parts: &[Condition]) -> Option<(usize, usize, Condition)> {
     // Control-flow joins have few predecessors, so longer lists are not worth simplifying.
     if parts.len() > 12 {
         return None;
     }
     // Try the complete merge first, because its result may merge again.
-    for merge in [complementary, shortened] {
+    for merge in [merge_disjuncts, drop_negated_conjunct] {
         for (first, left) in parts.iter().enumerate() {
             for (second, right) in parts.iter().enumerate().skip(first + 1) {
-                if left.place_bits() & right.place_bits() == 0 {
+                if left.variable_mask() & right.variable_mask() == 0 {
                     continue;
                 }
                 if is_simple(left) && is_simple(right) {
@@ -428,13 +430,16 @@ fn mergeable(parts: &[Condition]) -> Option<(usize, usize, Condition)> {
 }
 
 /// The conjuncts that only one of two conditions has.
-type Parts<'c> = SmallVec<[&'c Condition; 4]>;
+type UniqueConjuncts<'c> = SmallVec<[&'c Condition; 4]>;
 
 /// Returns the conjuncts that are unique to each condition, in order, or `None` if each condition has more than one
 /// unique conjunct.
-fn differing<'c>(left: &'c Condition, right: &'c Condition) -> Option<(Parts<'c>, Parts<'c>)> {
+fn unique_conjuncts<'c>(
+    left: &'c Condition,
+    right: &'c Condition,
+) -> Option<(UniqueConjuncts<'c>, UniqueConjuncts<'c>)> {
     let (mut left, mut right) = (left.conjuncts(), right.conjuncts());
-    let (mut only_left, mut only_right) = (Parts::new(), Parts::new());
+    let (mut only_left, mut only_right) = (UniqueConjuncts::new(), UniqueConjuncts::new());
     loop {
         match (left, right) {
             ([], _) | (_, []) => break,
@@ -460,8 +465,8 @@ fn differing<'c>(left: &'c Condition, right: &'c Condition) -> Option<(Parts<'c>
 }
 
 /// Merges two disjuncts if one subsumes the other, or if they have the forms `a and c` and `a and not c`.
-fn complementary(left: &Condition, right: &Condition) -> Option<Condition> {
-    let (only_left, only_right) = differing(left, right)?;
+fn merge_disjuncts(left: &Condition, right: &Condition) -> Option<Condition> {
+    let (only_left, only_right) = unique_conjuncts(left, right)?;
     if only_left.is_empty() {
         return Some(left.clone());
     }
@@ -489,8 +494,8 @@ fn complementary(left: &Condition, right: &Condition) -> Option<Condition> {
 }
 
 /// Simplifies `c or (not c and rest)` to `c or rest`.
-fn shortened(left: &Condition, right: &Condition) -> Option<Condition> {
-    let (only_left, only_right) = differing(left, right)?;
+fn drop_negated_conjunct(left: &Condition, right: &Condition) -> Option<Condition> {
+    let (only_left, only_right) = unique_conjuncts(left, right)?;
     let simplified = |short: &[&Condition], long: &[&Condition]| -> Option<Condition> {
         let [conjunct] = short else { return None };
         let position = long.iter().position(|part| conjunct.is_negated_by(part))?;
@@ -506,7 +511,7 @@ fn shortened(left: &Condition, right: &Condition) -> Option<Condition> {
 mod tests {
     use proptest::prelude::*;
 
-    use super::super::term::{constant, place_term};
+    use super::super::term::{constant, variable_term};
     use super::*;
 
     /// An unsimplified condition, which the tests evaluate directly.
@@ -537,7 +542,7 @@ mod tests {
 
     fn term(terms: &[(u32, i64)], number: i64) -> Term {
         terms.iter().fold(constant(number), |sum, &(variable, factor)| {
-            sum.checked_add_multiple(&place_term(SymbolicVariable(variable)), factor).expect("small")
+            sum.checked_add_multiple(&variable_term(SymbolicVariable(variable)), factor).expect("small")
         })
     }
 
@@ -554,7 +559,8 @@ mod tests {
     fn holds(tree: &Tree, point: &[i64; 4]) -> bool {
         match tree {
             Tree::Compare(relation, terms, number) => {
-                let value = value_of(&term(terms, *number), &|variable| point[variable.0 as usize]).expect("small");
+                let value =
+                    evaluate_term(&term(terms, *number), &|variable| point[variable.0 as usize]).expect("small");
                 match relation {
                     Relation::NotNegative => value >= 0,
                     Relation::Zero => value == 0,
@@ -574,7 +580,7 @@ mod tests {
             let point = [n, m, p, q];
             let valuation = |variable: SymbolicVariable| point[variable.0 as usize];
             let simplified_condition = condition(&tree);
-            prop_assert_eq!(simplified_condition.holds(&valuation), Some(holds(&tree, &point)));
+            prop_assert_eq!(simplified_condition.evaluate(&valuation), Some(holds(&tree, &point)));
             let replaced = simplified_condition.substitute(&|variable| Some(constant(valuation(variable)))).expect("small");
             prop_assert_eq!(replaced, if holds(&tree, &point) { Condition::True } else { Condition::False });
         }
@@ -582,7 +588,7 @@ mod tests {
 
     #[test]
     fn branches_that_rejoin_leave_no_condition() {
-        let n = place_term(SymbolicVariable(0));
+        let n = variable_term(SymbolicVariable(0));
         let first = Condition::at_most(&n, &constant(3)).expect("small");
         let second = Condition::equal(&n, &constant(7)).expect("small");
         let outer_guard = Condition::Logical(SymbolicVariable(1), true);

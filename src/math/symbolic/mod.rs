@@ -16,6 +16,7 @@ pub use affine::{Affine, gcd};
 pub use condition::{Condition, Relation};
 pub use shared::Shared;
 pub use term::{
-    Applied, Atom, Operation, SymbolicVariable, Term, absolute, any_place, constant, difference, maximum, minimum,
-    modulo, place_term, places_of, product, quotient, remainder, substitute, sum, term_size, value_of,
+    Application, Atom, Operation, SymbolicVariable, Term, absolute, any_variable, collect_variables, constant,
+    difference, evaluate_term, maximum, minimum, modulo, product, quotient, remainder, substitute, sum, term_size,
+    variable_term,
 };

@@ -24,14 +24,14 @@ struct SharedNode<T, N> {
     content: T,
     hash: u32,
     size: u32,
-    places: u64,
+    variable_mask: u64,
     negation: OnceLock<N>,
 }
 
 impl<T: Hash, N: Clone> Shared<T, N> {
     pub(super) fn new(content: T, size: usize, variable_bits: u64) -> Self {
         let (hash, size) = (FxBuildHasher.hash_one(&content) as u32, u32::try_from(size).unwrap_or(u32::MAX));
-        Shared(Arc::new(SharedNode { content, hash, size, places: variable_bits, negation: OnceLock::new() }))
+        Shared(Arc::new(SharedNode { content, hash, size, variable_mask: variable_bits, negation: OnceLock::new() }))
     }
 
     /// Returns the number of comparisons and Boolean variables.
@@ -40,8 +40,8 @@ impl<T: Hash, N: Clone> Shared<T, N> {
     }
 
     /// Returns a 64-bit mask in which the bit of each symbolic variable of the condition is set.
-    pub(super) fn place_bits(&self) -> u64 {
-        self.0.places
+    pub(super) fn variable_mask(&self) -> u64 {
+        self.0.variable_mask
     }
 
     /// Returns the negation, which is computed on first use.
@@ -55,7 +55,7 @@ impl<T: Serialize, N> Serialize for Shared<T, N> {
         if self.0.size > MAX_SERIALISED_SIZE {
             return Err(ser::Error::custom("the condition is too large"));
         }
-        (&self.0.content, self.0.size, self.0.places).serialize(serializer)
+        (&self.0.content, self.0.size, self.0.variable_mask).serialize(serializer)
     }
 }
 

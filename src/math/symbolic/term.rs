@@ -18,12 +18,12 @@ pub enum Atom {
     /// An unknown integer.
     SymbolicVariable(SymbolicVariable),
     /// The result of an operation that is not linear.
-    Applied(Arc<Applied>),
+    Application(Arc<Application>),
 }
 
 /// An operation on terms whose result is neither constant nor linear.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
-pub struct Applied {
+pub struct Application {
     /// The kind of operation.
     pub operation: Operation,
     /// The operands. They are sorted if the operation is commutative.
@@ -65,7 +65,7 @@ pub fn constant(value: i64) -> Term {
 }
 
 /// Returns a symbolic variable as a term.
-pub fn place_term(variable: SymbolicVariable) -> Term {
+pub fn variable_term(variable: SymbolicVariable) -> Term {
     Affine::atom(Atom::SymbolicVariable(variable))
 }
 
@@ -83,15 +83,15 @@ pub fn difference(left: &Term, right: &Term) -> Option<Term> {
 pub fn term_size(term: &Term) -> usize {
     let size = |atom: &Atom| match atom {
         Atom::SymbolicVariable(_) => 1,
-        Atom::Applied(applied) => 1 + applied.operands.iter().map(term_size).sum::<usize>(),
+        Atom::Application(applied) => 1 + applied.operands.iter().map(term_size).sum::<usize>(),
     };
     term.atoms().map(size).sum()
 }
 
 /// Builds a non-linear operation, or returns `None` if its operands are too large. Every operation is built here.
-fn applied(operation: Operation, operands: Vec<Term>) -> Option<Term> {
+fn unsimplified_application(operation: Operation, operands: Vec<Term>) -> Option<Term> {
     let is_too_large = limits::exceeds!(operands.iter().map(term_size).sum::<usize>(), MAX_OPERANDS_SIZE);
-    (!is_too_large).then(|| Affine::atom(Atom::Applied(Arc::new(Applied { operation, operands }))))
+    (!is_too_large).then(|| Affine::atom(Atom::Application(Arc::new(Application { operation, operands }))))
 }
 
 /// Returns the product of two terms, multiplied out. Returns `None` on overflow or if the result would have too many
@@ -125,13 +125,13 @@ pub fn product(left: &Term, right: &Term) -> Option<Term> {
 /// Returns the product of two atoms, with its factors sorted.
 fn monomial(left: &Atom, right: &Atom) -> Option<Term> {
     let factors = |atom: &Atom| match atom {
-        Atom::Applied(application) if application.operation == Operation::Product => application.operands.clone(),
-        Atom::Applied(_) | Atom::SymbolicVariable(_) => vec![Affine::atom(atom.clone())],
+        Atom::Application(application) if application.operation == Operation::Product => application.operands.clone(),
+        Atom::Application(_) | Atom::SymbolicVariable(_) => vec![Affine::atom(atom.clone())],
     };
     let mut operands = factors(left);
     operands.extend(factors(right));
     operands.sort_unstable();
-    applied(Operation::Product, operands)
+    unsimplified_application(Operation::Product, operands)
 }
 
 /// Returns the quotient of two terms, truncated towards 0, or `None` if the divisor is 0.
@@ -152,7 +152,7 @@ pub fn quotient(left: &Term, right: &Term) -> Option<Term> {
             return Some(result);
         }
     }
-    applied(Operation::Quotient, vec![left.clone(), right.clone()])
+    unsimplified_application(Operation::Quotient, vec![left.clone(), right.clone()])
 }
 
 /// Returns the remainder of a truncating division, or `None` if the divisor is 0.
@@ -160,7 +160,7 @@ pub fn remainder(left: &Term, right: &Term) -> Option<Term> {
     match (left.as_constant(), right.as_constant()) {
         (_, Some(0)) => None,
         (Some(value), Some(divisor)) => value.checked_rem(divisor).map(constant),
-        _ => applied(Operation::Remainder, vec![left.clone(), right.clone()]),
+        _ => unsimplified_application(Operation::Remainder, vec![left.clone(), right.clone()]),
     }
 }
 
@@ -168,29 +168,29 @@ pub fn remainder(left: &Term, right: &Term) -> Option<Term> {
 pub fn modulo(left: &Term, right: &Term) -> Option<Term> {
     match (left.as_constant(), right.as_constant()) {
         (_, Some(0)) => None,
-        (Some(value), Some(divisor)) => modulo_of(value, divisor).map(constant),
-        _ => applied(Operation::Modulo, vec![left.clone(), right.clone()]),
+        (Some(value), Some(divisor)) => integer_modulo(value, divisor).map(constant),
+        _ => unsimplified_application(Operation::Modulo, vec![left.clone(), right.clone()]),
     }
 }
 
-fn modulo_of(value: i64, divisor: i64) -> Option<i64> {
+fn integer_modulo(value: i64, divisor: i64) -> Option<i64> {
     let left = value.checked_rem(divisor)?;
     Some(if left != 0 && (left < 0) != (divisor < 0) { left + divisor } else { left })
 }
 
 /// Returns the minimum of one or more terms.
 pub fn minimum(operands: Vec<Term>) -> Option<Term> {
-    extreme(Operation::Minimum, operands)
+    extremum(Operation::Minimum, operands)
 }
 
 /// Returns the maximum of one or more terms.
 pub fn maximum(operands: Vec<Term>) -> Option<Term> {
-    extreme(Operation::Maximum, operands)
+    extremum(Operation::Maximum, operands)
 }
 
-fn extreme(operation: Operation, operands: Vec<Term>) -> Option<Term> {
+fn extremum(operation: Operation, operands: Vec<Term>) -> Option<Term> {
     let mut candidates: Vec<Term> = Vec::with_capacity(operands.len());
-    for operand in operands.iter().flat_map(|operand| operands_within(operation, operand)).cloned() {
+    for operand in operands.iter().flat_map(|operand| flattened_operands(operation, operand)).cloned() {
         let wins = |distance: i64| if operation == Operation::Minimum { distance < 0 } else { distance > 0 };
         let matching_position = candidates.iter().position(|candidate| operand.has_same_terms(candidate));
         match matching_position {
@@ -202,12 +202,12 @@ fn extreme(operation: Operation, operands: Vec<Term>) -> Option<Term> {
         }
     }
     candidates.sort_unstable();
-    if candidates.len() > 1 { applied(operation, candidates) } else { candidates.pop() }
+    if candidates.len() > 1 { unsimplified_application(operation, candidates) } else { candidates.pop() }
 }
 
 /// Returns the operands of a term if the term is an application of `operation`, and otherwise the term itself.
-fn operands_within(operation: Operation, term: &Term) -> &[Term] {
-    if let Some((Atom::Applied(application), 1)) = term.single_term()
+fn flattened_operands(operation: Operation, term: &Term) -> &[Term] {
+    if let Some((Atom::Application(application), 1)) = term.single_term()
         && application.operation == operation
         && term.constant_term() == 0
     {
@@ -220,7 +220,7 @@ fn operands_within(operation: Operation, term: &Term) -> &[Term] {
 pub fn absolute(operand: Term) -> Option<Term> {
     match operand.as_constant() {
         Some(value) => value.checked_abs().map(constant),
-        None => applied(Operation::Absolute, vec![operand]),
+        None => unsimplified_application(Operation::Absolute, vec![operand]),
     }
 }
 
@@ -234,20 +234,22 @@ fn apply(operation: Operation, operands: Vec<Term>) -> Option<Term> {
         (Operation::Remainder, [left, right]) => remainder(left, right),
         (Operation::Modulo, [left, right]) => modulo(left, right),
         (Operation::Absolute, [operand]) => absolute(operand.clone()),
-        (Operation::Minimum | Operation::Maximum, _) => extreme(operation, operands),
+        (Operation::Minimum | Operation::Maximum, _) => extremum(operation, operands),
         (Operation::Quotient | Operation::Remainder | Operation::Modulo | Operation::Absolute, _) => None,
     }
 }
 
 /// Substitutes terms for variables. Returns `None` on overflow, on division by 0, or if the result is too large.
 pub fn substitute(term: &Term, replace: &dyn Fn(SymbolicVariable) -> Option<Term>) -> Option<Term> {
-    let is_changed = |operand: &Term| any_place(operand, &mut |variable| replace(variable).is_some());
+    let is_changed = |operand: &Term| any_variable(operand, &mut |variable| replace(variable).is_some());
     let mut result = constant(term.constant_term());
     for (atom, factor) in term.terms() {
         let replaced = match atom {
-            Atom::SymbolicVariable(variable) => replace(*variable).unwrap_or_else(|| place_term(*variable)),
-            Atom::Applied(application) if !application.operands.iter().any(is_changed) => Affine::atom(atom.clone()),
-            Atom::Applied(application) => {
+            Atom::SymbolicVariable(variable) => replace(*variable).unwrap_or_else(|| variable_term(*variable)),
+            Atom::Application(application) if !application.operands.iter().any(is_changed) => {
+                Affine::atom(atom.clone())
+            }
+            Atom::Application(application) => {
                 let operands =
                     application.operands.iter().map(|operand| substitute(operand, replace)).collect::<Option<_>>()?;
                 apply(application.operation, operands)?
@@ -259,44 +261,44 @@ pub fn substitute(term: &Term, replace: &dyn Fn(SymbolicVariable) -> Option<Term
 }
 
 /// Appends the variables of a term to a list.
-pub fn places_of(term: &Term, variables: &mut Vec<SymbolicVariable>) {
-    any_place(term, &mut |variable| {
+pub fn collect_variables(term: &Term, variables: &mut Vec<SymbolicVariable>) {
+    any_variable(term, &mut |variable| {
         variables.push(variable);
         false
     });
 }
 
 /// Returns whether any variable of a term passes a test.
-pub fn any_place(term: &Term, test: &mut impl FnMut(SymbolicVariable) -> bool) -> bool {
+pub fn any_variable(term: &Term, test: &mut impl FnMut(SymbolicVariable) -> bool) -> bool {
     term.atoms().any(|atom| match atom {
         Atom::SymbolicVariable(variable) => test(*variable),
-        Atom::Applied(application) => application.operands.iter().any(|operand| any_place(operand, test)),
+        Atom::Application(application) => application.operands.iter().any(|operand| any_variable(operand, test)),
     })
 }
 
 /// Evaluates a term. Returns `None` on overflow or division by 0.
-pub fn value_of(term: &Term, values: &impl Fn(SymbolicVariable) -> i64) -> Option<i64> {
+pub fn evaluate_term(term: &Term, values: &impl Fn(SymbolicVariable) -> i64) -> Option<i64> {
     let mut result = term.constant_term();
     for (atom, factor) in term.terms() {
         let value = match atom {
             Atom::SymbolicVariable(variable) => values(*variable),
-            Atom::Applied(application) => value_of_applied(application, values)?,
+            Atom::Application(application) => evaluate_application(application, values)?,
         };
         result = result.checked_add(factor.checked_mul(value)?)?;
     }
     Some(result)
 }
 
-fn value_of_applied(application: &Applied, values: &impl Fn(SymbolicVariable) -> i64) -> Option<i64> {
+fn evaluate_application(application: &Application, values: &impl Fn(SymbolicVariable) -> i64) -> Option<i64> {
     let mut operands: SmallVec<[i64; 4]> = SmallVec::new();
     for operand in &application.operands {
-        operands.push(value_of(operand, values)?);
+        operands.push(evaluate_term(operand, values)?);
     }
     match (application.operation, operands.as_slice()) {
         (Operation::Product, factors) => factors.iter().try_fold(1_i64, |result, factor| result.checked_mul(*factor)),
         (Operation::Quotient, &[left, right]) => left.checked_div(right),
         (Operation::Remainder, &[left, right]) => left.checked_rem(right),
-        (Operation::Modulo, &[left, right]) => modulo_of(left, right),
+        (Operation::Modulo, &[left, right]) => integer_modulo(left, right),
         (Operation::Absolute, &[operand]) => operand.checked_abs(),
         (Operation::Minimum, operand_values) => operand_values.iter().copied().min(),
         (Operation::Maximum, operand_values) => operand_values.iter().copied().max(),
@@ -342,7 +344,7 @@ mod tests {
     fn term(tree: &Tree) -> Option<Term> {
         match tree {
             Tree::Number(value) => Some(constant(*value)),
-            Tree::SymbolicVariable(variable) => Some(place_term(SymbolicVariable(*variable))),
+            Tree::SymbolicVariable(variable) => Some(variable_term(SymbolicVariable(*variable))),
             Tree::Sum(left, right) => sum(&term(left)?, &term(right)?),
             Tree::Apply(operation, operands) => {
                 apply(*operation, operands.iter().map(term).collect::<Option<Vec<_>>>()?)
@@ -368,7 +370,7 @@ mod tests {
         fn terms_evaluate_like_their_operands(tree in trees(), point in prop::array::uniform3(-5..9_i64)) {
             if let (Some(term), Some(expected)) = (term(&tree), value(&tree, &point)) {
                 let valuation = |variable: SymbolicVariable| point[variable.0 as usize];
-                prop_assert_eq!(value_of(&term, &valuation), Some(expected));
+                prop_assert_eq!(evaluate_term(&term, &valuation), Some(expected));
                 let replaced = substitute(&term, &|variable| Some(constant(valuation(variable))));
                 prop_assert_eq!(replaced.and_then(|term| term.as_constant()), Some(expected));
             }
@@ -377,7 +379,7 @@ mod tests {
 
     #[test]
     fn equal_values_are_identical() {
-        let n = place_term(SymbolicVariable(0));
+        let n = variable_term(SymbolicVariable(0));
         let next = n.clone().checked_add_constant(1).expect("fits");
         let triangle = quotient(&product(&n, &next).expect("short"), &constant(2));
         assert_eq!(triangle, quotient(&product(&next, &n).expect("short"), &constant(2)));

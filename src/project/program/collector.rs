@@ -26,9 +26,9 @@ pub struct Collector<'p, 'c> {
 /// The data of each file that could be read, in the order of the project's files. A file has one entry for each of its
 /// preprocessor configurations, starting with the primary configuration.
 #[derive(Debug)]
-pub struct Collected<T>(Vec<(PathBuf, T)>);
+pub struct CollectedFiles<T>(Vec<(PathBuf, T)>);
 
-impl<T> Collected<T> {
+impl<T> CollectedFiles<T> {
     /// Applies `part` to the data of each file, and returns the results with the files' paths.
     pub fn parts<'s, P>(&'s self, part: impl Fn(&'s T) -> &'s P) -> Vec<(&'s Path, &'s P)> {
         self.0.iter().map(|(path, data)| (path.as_path(), part(data))).collect()
@@ -62,7 +62,7 @@ impl<'p, 'c> Collector<'p, 'c> {
     pub fn collect<T: Send + Serialize + DeserializeOwned>(
         &mut self,
         collect: &(dyn Fn(&FileView<'_>) -> T + Sync),
-    ) -> Collected<T> {
+    ) -> CollectedFiles<T> {
         // Only a command has a driver. The editor's project lasts longer than one run.
         let (project, is_single_run) = (self.project, self.driver.is_some());
         let replaced = self.replacement.map(FileView::path);
@@ -90,7 +90,7 @@ impl<'p, 'c> Collector<'p, 'c> {
         };
         match self.driver {
             Some(driver) => {
-                driver.each(&paths, visit, |file| {
+                driver.for_each(&paths, visit, |file| {
                     take(file);
                     ControlFlow::<()>::Continue(())
                 });
@@ -98,7 +98,7 @@ impl<'p, 'c> Collector<'p, 'c> {
             None => paths.iter().map(visit).for_each(take),
         }
         files.extend(self.replacement.into_iter().flat_map(entries));
-        Collected(files)
+        CollectedFiles(files)
     }
 
     /// Applies `visit` to the primary configuration of every file, without the cache. Files are omitted as in
@@ -117,7 +117,7 @@ impl<'p, 'c> Collector<'p, 'c> {
 
     /// Returns a result that depends on `options` and on all files, from the cache if neither the options nor the files
     /// have changed.
-    pub fn combine<T: Serialize + DeserializeOwned>(
+    pub fn cached_program_result<T: Serialize + DeserializeOwned>(
         &mut self,
         options: &impl Hash,
         compute: &dyn Fn(&mut Self) -> T,

@@ -12,8 +12,8 @@ use super::scan::variable_name;
 #[derive(Debug, Default)]
 pub struct DeclaredArrays<'t> {
     specs: FxHashMap<SymbolId, (StatementId, &'t ArraySpec)>,
-    common: FxHashMap<SymbolId, String>,
-    members: FxHashMap<Option<UnitId>, Vec<SymbolId>>,
+    common_names: FxHashMap<SymbolId, String>,
+    common_members: FxHashMap<Option<UnitId>, Vec<SymbolId>>,
 }
 
 impl<'t> DeclaredArrays<'t> {
@@ -40,7 +40,7 @@ impl<'t> DeclaredArrays<'t> {
             }
         }
         for ((unit, block), members) in blocks {
-            arrays.members.entry(unit).or_default().extend(&members);
+            arrays.common_members.entry(unit).or_default().extend(&members);
             let mut offset = 0;
             for &member in &members {
                 let variable = resolved.symbol(member);
@@ -49,7 +49,7 @@ impl<'t> DeclaredArrays<'t> {
                     |type_: camfort_semantics::names::SymbolType| type_.kind.is_none() && type_.length.is_none();
                 let type_ = variable.type_.filter(|type_| variable.shape.is_none() && has_default_size(*type_));
                 let Some(bytes) = type_.and_then(|type_| type_.bytes()) else { break };
-                arrays.common.insert(member, format!("/{block}/{offset}"));
+                arrays.common_names.insert(member, format!("/{block}/{offset}"));
                 offset += bytes;
             }
         }
@@ -76,14 +76,14 @@ impl<'t> DeclaredArrays<'t> {
     pub fn global_name(&self, tree: &Tree, resolved: &Resolved, symbol: SymbolId) -> Option<String> {
         let variable = resolved.symbol(symbol);
         if variable.in_common {
-            return self.common.get(&symbol).cloned();
+            return self.common_names.get(&symbol).cloned();
         }
         variable_name(tree, resolved, symbol)
     }
 
     /// Returns the variables that a unit has in COMMON blocks.
-    pub fn in_common(&self, unit: UnitId) -> &[SymbolId] {
-        self.members.get(&Some(unit)).map_or(&[], Vec::as_slice)
+    pub fn common_variables(&self, unit: UnitId) -> &[SymbolId] {
+        self.common_members.get(&Some(unit)).map_or(&[], Vec::as_slice)
     }
 }
 

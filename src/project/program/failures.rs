@@ -38,7 +38,7 @@ impl Termination {
 
     /// Classifies the CALL in a statement or its action. EXIT and ABORT count only if they are the intrinsics.
     pub fn from_call(tree: &Tree, resolved: &Resolved, id: StatementId) -> Option<Self> {
-        let kind = tree.statements[id].kind.executed();
+        let kind = tree.statements[id].kind.executed_statement();
         let StatementKind::Call { procedure } = kind else { return None };
         let termination = Termination::from_name(tree.names.text(procedure.parts.last()?.name.name))?;
         let is_library = matches!(termination, Termination::LibraryAbort | Termination::ReplaceableHandler);
@@ -60,15 +60,15 @@ pub fn is_named_like_stop(name: &str) -> bool {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct FailureOptions {
     /// Procedures that end the program.
-    pub fatal: Vec<FatalProcedure>,
+    pub fatal_procedures: Vec<FatalProcedure>,
     /// Whether every STOP with a message is a failure.
-    pub stop_text: bool,
+    pub is_stop_message_failure: bool,
 }
 
 impl FailureOptions {
     /// Returns the entry of `fatal` for a lower-case procedure name.
     pub fn fatal_procedure(&self, name: &str) -> Option<&FatalProcedure> {
-        self.fatal.iter().find(|fatal| fatal.name == name)
+        self.fatal_procedures.iter().find(|fatal| fatal.name == name)
     }
 }
 
@@ -121,7 +121,7 @@ impl FatalArgument {
             FatalValue::Text(text)
         } else {
             let name = Identifier { name: names.get(&self.value)?, span: Span::default() };
-            FatalValue::Constant(Reference::of_name(name))
+            FatalValue::Constant(Reference::from_name(name))
         };
         Some((actual.expression()?, value))
     }

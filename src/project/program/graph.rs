@@ -42,7 +42,7 @@ impl FileGraph {
         let mut procedures: Vec<_> = paths.map(|path| ProcedureCallees { path, callees: Vec::new() }).collect();
         let (text, untimed) = (scan.text, scan.units.len());
         let calls = text.mentions.iter().map(|mention| {
-            (scan.procedure_of(mention.statement).filter(|_| mention.is_called).unwrap_or(untimed), mention.callee)
+            (scan.procedure_index(mention.statement).filter(|_| mention.is_called).unwrap_or(untimed), mention.callee)
         });
         let mut seen_calls = FxHashSet::default();
         for (caller, callee) in calls.chain(text.hidden.callees.iter().map(|&callee| (untimed, callee))) {
@@ -63,7 +63,7 @@ pub(super) struct CallTargets {
     /// The possible callees that the project defines.
     pub procedures: Vec<usize>,
     /// The specific names of the possible callees that the project does not define.
-    pub missing: Vec<String>,
+    pub missing_names: Vec<String>,
 }
 
 impl CallTargets {
@@ -71,7 +71,7 @@ impl CallTargets {
     pub(super) fn leaves_project(&self) -> bool {
         let is_foreign = |name: &String| library_procedure(name).is_none() && intrinsics::procedure(name).is_none();
         match self.form {
-            CalleeForm::Direct => self.missing.iter().any(is_foreign),
+            CalleeForm::Direct => self.missing_names.iter().any(is_foreign),
             CalleeForm::Bound => self.procedures.is_empty(),
             CalleeForm::Indirect => true,
             CalleeForm::ArrayOrFunction => false,
@@ -156,18 +156,18 @@ impl CallGraph {
     /// been passed or assigned somewhere, so the graph already treats them as callable at any time.
     pub(super) fn find_targets(&self, callee: &CalleeName) -> CallTargets {
         let (name, form) = (callee.name.clone(), callee.form);
-        let mut targets = CallTargets { name, form, procedures: Vec::new(), missing: Vec::new() };
+        let mut targets = CallTargets { name, form, procedures: Vec::new(), missing_names: Vec::new() };
         // A separate module procedure is not found by its qualified name, because its host is a submodule.
         callee.resolved.iter().for_each(|path| procedure_key(simple_name(path)).record());
         if !callee.resolved.is_empty() && callee.resolved.iter().all(|path| self.by_path.contains_key(path)) {
             targets.procedures.extend(callee.resolved.iter().flat_map(|path| &self.by_path[path]));
         } else if form != CalleeForm::Indirect {
-            for name in self.meanings(&callee.name) {
+            for name in self.resolve_aliases(&callee.name) {
                 procedure_key(name).record();
                 match self.by_name.get(name) {
                     Some(procedures) => targets.procedures.extend(procedures),
                     None if self.aliases.contains_key(name) => {}
-                    None => targets.missing.push(name.to_owned()),
+                    None => targets.missing_names.push(name.to_owned()),
                 }
             }
         }
@@ -175,7 +175,7 @@ impl CallGraph {
     }
 
     /// Returns a name and all procedure names for which it may stand through generic interfaces, bindings and renames.
-    pub(super) fn meanings<'n>(&'n self, name: &'n str) -> Vec<&'n str> {
+    pub(super) fn resolve_aliases<'n>(&'n self, name: &'n str) -> Vec<&'n str> {
         let (mut names, mut next) = (vec![name], 0);
         let mut seen = FxHashSet::default();
         while let Some(&current) = names.get(next) {
@@ -197,7 +197,7 @@ impl CallGraph {
     }
 
     /// Returns the procedures with the given name.
-    pub(super) fn named(&self, name: &str) -> &[usize] {
+    pub(super) fn procedures_named(&self, name: &str) -> &[usize] {
         procedure_key(name).record();
         self.by_name.get(name).map_or(&[], Vec::as_slice)
     }
@@ -215,7 +215,7 @@ impl CallGraph {
 
     /// Returns each file's untimed procedure: the placeholder for code that may run at any time.
     pub(super) fn untimed_procedures(&self) -> &[usize] {
-        self.named("")
+        self.procedures_named("")
     }
 
     /// Returns whether a procedure is its file's placeholder for code that may run at any time.
@@ -258,7 +258,11 @@ impl CallGraph {
     }
 
     /// Returns the procedures that are reachable from `start`. `add_next` adds the successors of a procedure to a list.
-    pub(super) fn closure(&self, start: Vec<usize>, add_next: &dyn Fn(usize, &mut Vec<usize>)) -> FixedBitSet {
+    pub(super) fn transitive_closure(
+        &self,
+        start: Vec<usize>,
+        add_next: &dyn Fn(usize, &mut Vec<usize>),
+    ) -> FixedBitSet {
         let (mut reachable_nodes, mut pending) = (FixedBitSet::with_capacity(self.nodes.len()), start);
         while let Some(node) = pending.pop() {
             if !reachable_nodes.put(node) {

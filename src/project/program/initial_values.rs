@@ -74,17 +74,17 @@ impl<'t> InitialValues<'t> {
     }
 
     /// Returns the initial value of a module's variable or named constant.
-    pub fn of_module(&self, module: &str, name: &str) -> Option<(StatementId, &'t Expression)> {
+    pub fn module_value(&self, module: &str, name: &str) -> Option<(StatementId, &'t Expression)> {
         self.modules.get(&(module.to_owned(), name.to_owned())).copied()
     }
 
     /// Returns the initial value of a variable or named constant, and the statement that specifies it.
-    pub fn of_variable(&self, symbol: SymbolId) -> Option<(StatementId, &'t Expression)> {
+    pub fn variable_value(&self, symbol: SymbolId) -> Option<(StatementId, &'t Expression)> {
         self.variables.get(&symbol).copied()
     }
 
     /// Returns the default initial value of a component.
-    pub fn of_component(
+    pub fn component_value(
         &self,
         resolved: &Resolved,
         type_: TypeId,

@@ -19,7 +19,7 @@ mod model;
 mod reachability;
 mod scan;
 
-pub use collector::{Collected, Collector};
+pub use collector::{CollectedFiles, Collector};
 pub use declared_arrays::DeclaredArrays;
 pub use effects::{CallChanges, ProgramEffects};
 pub use failures::{

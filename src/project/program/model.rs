@@ -88,8 +88,8 @@ impl ProgramModel {
     }
 
     /// Returns the reason why a procedure or main program of a file can never run, if there is one.
-    pub fn unreachable(&self, view: &FileView<'_>, unit: UnitId) -> Option<Harmless> {
-        self.reachability.reason(&self.effects.graph, view, unit)
+    pub fn unreachable_reason(&self, view: &FileView<'_>, unit: UnitId) -> Option<Harmless> {
+        self.reachability.unreachable_reason(&self.effects.graph, view, unit)
     }
 
     /// Returns the files that define the callees whose summaries a file needs.

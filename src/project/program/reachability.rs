@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use camfort_diagnostics::Harmless;
-use camfort_semantics::procedures::lacks_code;
+use camfort_semantics::procedures::may_lack_code;
 use camfort_source::Prescanned;
 use camfort_source::dependencies::{FactDigests, FactKey, FactKind, TracedCell};
 use camfort_syntax::{UnitId, UnitKind, intrinsics};
@@ -51,9 +51,9 @@ pub(super) struct FileEntries {
 impl FileEntries {
     /// Finds the possible callers of the procedures of a file.
     pub(super) fn collect(scan: &FileScan<'_>) -> Self {
-        let (tree, lacks_code) = (scan.tree, lacks_code(scan.tree));
+        let (tree, lacks_code) = (scan.tree, may_lack_code(scan.tree));
         let aliased = scan.text.aliases.iter().map(|(_, target)| target);
-        let aliased: FxHashSet<&str> = aliased.chain(&scan.text.own_aliases).map(String::as_str).collect();
+        let aliased: FxHashSet<&str> = aliased.chain(&scan.text.self_aliased).map(String::as_str).collect();
         let callers = |&id: &UnitId| {
             let unit = &tree.units[id];
             if unit.kind == UnitKind::MainProgram && !tree.is_fragment(id) {
@@ -78,7 +78,7 @@ impl FileEntries {
 }
 
 fn directive_words(source: &Prescanned) -> BTreeSet<String> {
-    let inactive = source.inactive.iter().flat_map(|&span| source.texts.bytes(span).split(|&byte| byte == b'\n'));
+    let inactive = source.inactive_spans.iter().flat_map(|&span| source.texts.bytes(span).split(|&byte| byte == b'\n'));
     let definitions =
         inactive.filter_map(|line| line.trim_ascii().strip_prefix(b"#")?.trim_ascii().strip_prefix(b"define"));
     let replacements = definitions.flat_map(|definition| camfort_source::words(definition).skip(1));
@@ -95,7 +95,7 @@ struct FileNodes<'f> {
 }
 
 /// The files of each program directory. Those of no such directory have the key `None`.
-type FilesByHome<'f> = FxHashMap<Option<PathBuf>, Vec<&'f FileNodes<'f>>>;
+type FilesByProgramDirectory<'f> = FxHashMap<Option<PathBuf>, Vec<&'f FileNodes<'f>>>;
 
 /// The unreachable procedures of a program. In the default value, all procedures are reachable.
 #[derive(Debug, Default)]
@@ -105,7 +105,7 @@ pub(super) struct Reachability {
     callers: Vec<Callers>,
     reached: FixedBitSet,
     layout: Arc<ProgramLayout>,
-    other_words: TracedCell<OtherWords>,
+    unanalysed_words: TracedCell<UnanalysedWords>,
 }
 
 impl Reachability {
@@ -117,27 +117,28 @@ impl Reachability {
             callers.extend(configurations.iter().flat_map(|(_, file)| &file.procedures).copied());
             files.push(FileNodes { path: configurations[0].0, nodes: start..callers.len(), lacks_code });
         }
-        let omitted = project.options().build.omitted(&Vec::from_iter(files.iter().map(|file| file.path)));
+        let omitted = project.options().build.unbuilt_files(&Vec::from_iter(files.iter().map(|file| file.path)));
         let is_built = |file: &&FileNodes<'_>| !omitted.contains(file.path) || !project.includers(file.path).is_empty();
         let (built, unbuilt): (Vec<_>, Vec<_>) = files.iter().partition(is_built);
         let nodes = |files: &[&FileNodes<'_>], caller_kind: Callers| -> Vec<usize> {
             files.iter().flat_map(|file| file.nodes.clone()).filter(|&node| callers[node] == caller_kind).collect()
         };
         let (layout, main_programs) = (project.options().headers.layout(), nodes(&built, Callers::System));
-        let reach =
-            |start| graph.closure(start, &|node, next| next.extend(linked_callees(graph, &files, &layout, node)));
-        let mut by_home: FilesByHome<'_> = FxHashMap::default();
-        built.iter().for_each(|&file| by_home.entry(layout.home(file.path)).or_default().push(file));
+        let reach = |start| {
+            graph.transitive_closure(start, &|node, next| next.extend(linked_callees(graph, &files, &layout, node)))
+        };
+        let mut by_home: FilesByProgramDirectory<'_> = FxHashMap::default();
+        built.iter().for_each(|&file| by_home.entry(layout.program_directory(file.path)).or_default().push(file));
         // The main loop of a program may be written in C.
         let mut drivers = main_programs.clone();
         for (program_directory, files) in &by_home {
             let Some(program_directory) = program_directory else { continue };
-            let words = OtherWords::read(project, layout.other_sources_in(program_directory));
-            drivers.extend(nodes(files, Callers::Public).into_iter().filter(|&node| words.has(graph.name(node))));
+            let words = UnanalysedWords::read(project, layout.other_sources_in(program_directory));
+            drivers.extend(nodes(files, Callers::Public).into_iter().filter(|&node| words.contains(graph.name(node))));
         }
-        let libraries = libraries(by_home, &callers, &reach(drivers));
+        let libraries = library_files(by_home, &callers, &reach(drivers));
         let words = entries.iter().flat_map(|(_, file)| &file.directive_words);
-        let directive_targets = Vec::from_iter(words.flat_map(|word| graph.named(word)).copied());
+        let directive_targets = Vec::from_iter(words.flat_map(|word| graph.procedures_named(word)).copied());
         let reachable_nodes = reach(
             [main_programs, directive_targets, nodes(&built, Callers::Unseen), nodes(&libraries, Callers::Public)]
                 .concat(),
@@ -145,36 +146,39 @@ impl Reachability {
         let built = built.into_iter().map(|file| (file, Harmless::UnreachableProcedure));
         let files = built.chain(unbuilt.into_iter().map(|file| (file, Harmless::UnbuiltFile)));
         let files = files.map(|(file, reason)| (file.path.to_path_buf(), (file.nodes.clone(), reason))).collect();
-        Reachability { files, callers, reached: reachable_nodes, layout, other_words: TracedCell::default() }
+        Reachability { files, callers, reached: reachable_nodes, layout, unanalysed_words: TracedCell::default() }
     }
 
     /// Adds a hash of each unreached procedure, and one of the calls between such procedures.
     pub(super) fn add_digests(&self, graph: &CallGraph, digests: &mut FactDigests) {
-        digests.add(key(""), &self.layout);
+        digests.add(reachability_key(""), &self.layout);
         for (path, (nodes, reason)) in &self.files {
             for node in nodes.clone().filter(|&node| !self.reached.contains(node)) {
                 let (name, callers) =
                     (graph.name(node), Vec::from_iter(graph.callers(node).map(|caller| graph.name(caller))));
-                digests.add(key(name), &(path, *reason as u8, graph.named(name).len()));
-                digests.add(key(""), &(name, self.callers[node] as u8, callers));
+                digests.add(reachability_key(name), &(path, *reason as u8, graph.procedures_named(name).len()));
+                digests.add(reachability_key(""), &(name, self.callers[node] as u8, callers));
             }
         }
     }
 
     /// Returns the reason why a procedure or main program can never run, if there is one.
-    pub(super) fn reason(&self, graph: &CallGraph, view: &FileView<'_>, unit: UnitId) -> Option<Harmless> {
+    pub(super) fn unreachable_reason(&self, graph: &CallGraph, view: &FileView<'_>, unit: UnitId) -> Option<Harmless> {
         let name = view.tree().names.text(view.tree().unit_name(unit)?);
-        key(name).record();
+        reachability_key(name).record();
         let (file_nodes, reason) = self.files.get(view.path())?;
         let nodes = Vec::from_iter(file_nodes.clone().filter(|&node| graph.name(node) == name));
         if nodes.is_empty() || nodes.iter().any(|&node| self.reached.contains(node)) {
             return None;
         }
-        key("").record();
-        let words =
-            || self.other_words.get_or_init(|| OtherWords::read(view.project(), self.layout.other_sources.iter()));
-        let is_named_elsewhere = |node: usize| self.callers[node] == Callers::Public && words().has(graph.name(node));
-        let ancestors = graph.closure(nodes, &|node, next| {
+        reachability_key("").record();
+        let words = || {
+            self.unanalysed_words
+                .get_or_init(|| UnanalysedWords::read(view.project(), self.layout.other_sources.iter()))
+        };
+        let is_named_elsewhere =
+            |node: usize| self.callers[node] == Callers::Public && words().contains(graph.name(node));
+        let ancestors = graph.transitive_closure(nodes, &|node, next| {
             next.extend(graph.callers(node).filter(|&caller| !self.reached.contains(caller)))
         });
         (!ancestors.ones().any(is_named_elsewhere)).then_some(*reason)
@@ -183,9 +187,9 @@ impl Reachability {
 
 /// The words of sources that are not analysed, in lower case and without the underscores that compilers append.
 #[derive(Debug)]
-struct OtherWords(FxHashSet<Vec<u8>>);
+struct UnanalysedWords(FxHashSet<Vec<u8>>);
 
-impl OtherWords {
+impl UnanalysedWords {
     fn read<'p>(project: &Project, paths: impl Iterator<Item = &'p PathBuf>) -> Self {
         let mut words = FxHashSet::default();
         for text in paths.filter_map(|path| project.options().files.read(path).ok()) {
@@ -194,10 +198,10 @@ impl OtherWords {
                 words.extend(last.map(|last| word[..=last].to_ascii_lowercase()));
             }
         }
-        OtherWords(words)
+        UnanalysedWords(words)
     }
 
-    fn has(&self, procedure: &str) -> bool {
+    fn contains(&self, procedure: &str) -> bool {
         self.0.contains(procedure.trim_end_matches('_').as_bytes())
     }
 }
@@ -209,7 +213,7 @@ fn linked_callees(graph: &CallGraph, files: &[FileNodes<'_>], layout: &ProgramLa
     let path = |node: usize| files[index(node)].path;
     let is_near = |node: usize| path(node).parent() == path(caller).parent();
     let is_replaced = |callee: usize| {
-        let same_name_procedures = graph.named(graph.name(callee));
+        let same_name_procedures = graph.procedures_named(graph.name(callee));
         let file = &files[index(callee)];
         same_name_procedures.iter().any(|candidate| !file.nodes.contains(candidate))
             && layout.is_foreign(file.path, path(caller))
@@ -222,8 +226,8 @@ fn linked_callees(graph: &CallGraph, files: &[FileNodes<'_>], layout: &ProgramLa
 
 /// Returns the files whose public procedures may have callers outside the project. `reachable_nodes` holds the procedures that the
 /// main programs reach.
-fn libraries<'f>(
-    by_home: FilesByHome<'f>,
+fn library_files<'f>(
+    by_home: FilesByProgramDirectory<'f>,
     callers: &[Callers],
     reachable_nodes: &FixedBitSet,
 ) -> Vec<&'f FileNodes<'f>> {
@@ -239,6 +243,6 @@ fn libraries<'f>(
     libraries
 }
 
-fn key(procedure: &str) -> FactKey {
+fn reachability_key(procedure: &str) -> FactKey {
     FactKey::new(FactKind::Reachability, procedure)
 }

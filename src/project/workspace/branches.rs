@@ -48,20 +48,22 @@ pub fn findings_in_all_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<
 #[derive(Clone, PartialEq, Eq, Hash)]
 enum FindingIdentity {
     Cause(&'static str, String),
-    Place(&'static str, Location, Location),
+    Location(&'static str, Location, Location),
 }
 
 fn identity(finding: &Finding) -> FindingIdentity {
     match &finding.cause {
         Some(cause) => FindingIdentity::Cause(finding.rule.code, cause.clone()),
-        None => FindingIdentity::Place(finding.rule.code, finding.location.clone(), finding.suspect().clone()),
+        None => {
+            FindingIdentity::Location(finding.rule.code, finding.location.clone(), finding.suspect_location().clone())
+        }
     }
 }
 
 /// The findings of one configuration, grouped by identity.
 type FindingGroups = FxHashMap<FindingIdentity, Vec<Finding>>;
 
-fn grouped(findings: impl Iterator<Item = Finding>) -> FindingGroups {
+fn group_by_identity(findings: impl Iterator<Item = Finding>) -> FindingGroups {
     let mut groups = FindingGroups::default();
     findings.for_each(|finding| groups.entry(identity(&finding)).or_default().push(finding));
     groups
@@ -74,7 +76,7 @@ fn merge(
     analyse: &dyn Fn(&FileView<'_>) -> Vec<Finding>,
 ) -> Vec<Finding> {
     let views = view.configurations();
-    let groups: Vec<FindingGroups> = lists.iter().map(|list| grouped(list.iter().cloned())).collect();
+    let groups: Vec<FindingGroups> = lists.iter().map(|list| group_by_identity(list.iter().cloned())).collect();
     let mut confirmation = FindingConfirmation { view, analyse, analysed: Vec::new(), parsed: Vec::new() };
     let (mut merged, mut reported) = (Vec::new(), FxHashSet::default());
     for ((current_view, current_groups), list) in views.iter().zip(&groups).zip(&lists) {
@@ -112,7 +114,7 @@ fn merge(
             let Some(mut accepted) = accepted else { continue };
             if depends_on_combination(finding, &views, &lists) {
                 for finding in accepted.iter_mut().filter(|finding| finding.severity > Severity::Note) {
-                    finding.lower(ReadingReason::ValidElsewhere);
+                    finding.lower_severity(ReadingReason::ValidElsewhere);
                 }
             }
             // A comment is only rewritten if the new text is right in every configuration.
@@ -130,7 +132,7 @@ fn merge(
 
 /// Returns whether a finding cannot change a result in its own configuration. It may still do so in another.
 fn is_harmless(finding: &Finding) -> bool {
-    Harmless::of_finding(finding).is_some()
+    Harmless::for_finding(finding).is_some()
 }
 
 /// Returns whether a finding is a syntax error on a line that another configuration reads without an error. `lists`
@@ -176,11 +178,11 @@ impl FindingConfirmation<'_> {
     ) -> Option<Vec<Finding>> {
         let finding = group.first()?;
         let marks = finding.marks.iter().map(|mark| &mark.location);
-        let locations = [finding.suspect(), &finding.location].into_iter().chain(marks);
+        let locations = [finding.suspect_location(), &finding.location].into_iter().chain(marks);
         let lines: Vec<_> = locations.map(|location| (location.path.as_path(), location.start.line)).collect();
         // A wrong specification must never go unreported, even if a limit is reached.
         let unconfirmed = || keeps_severity(finding).then(|| with_condition(group, further_view.configuration()));
-        for (attempt, combination) in combinations.near(&lines).enumerate() {
+        for (attempt, combination) in combinations.candidates_near(&lines).enumerate() {
             if combination == *further_view.configuration() {
                 return self.is_reliable(further_view, finding).then(|| with_condition(group, &combination));
             }
@@ -216,7 +218,7 @@ impl FindingConfirmation<'_> {
     fn analyse_in(&mut self, configuration: Configuration, is_front_end: bool) {
         let view = self.view.in_configuration(configuration.clone());
         let findings = if is_front_end { view.front_end_findings() } else { (self.analyse)(&view) };
-        let groups = grouped(findings.into_iter().filter(|finding| self.is_reliable(&view, finding)));
+        let groups = group_by_identity(findings.into_iter().filter(|finding| self.is_reliable(&view, finding)));
         let results = if is_front_end { &mut self.parsed } else { &mut self.analysed };
         results.push((configuration, groups));
     }
@@ -224,7 +226,8 @@ impl FindingConfirmation<'_> {
     /// Returns false if a finding is about code in a configuration whose constructs are unbalanced. Such a
     /// configuration cannot be compiled.
     fn is_reliable(&self, further_view: &FileView<'_>, finding: &Finding) -> bool {
-        rules::ALL.contains(&finding.rule) || further_view.tree().unbalanced.len() <= self.view.tree().unbalanced.len()
+        rules::ALL.contains(&finding.rule)
+            || further_view.tree().nesting_errors.len() <= self.view.tree().nesting_errors.len()
     }
 }
 
@@ -239,9 +242,9 @@ fn with_condition(findings: &[Finding], configuration: &Configuration) -> Vec<Fi
     for finding in &mut findings {
         let reason = ReadingReason::OtherConfiguration { macros: configuration.description() };
         if keeps_severity(finding) {
-            finding.remark(reason.sentence());
+            finding.add_remark(reason.sentence());
         } else {
-            finding.lower(reason);
+            finding.lower_severity(reason);
         }
     }
     findings

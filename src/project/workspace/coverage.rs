@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use camfort_diagnostics::counts::{Additive, grouped};
+use camfort_diagnostics::counts::{Additive, with_thousands_separators};
 use camfort_semantics::names::NameNote;
 use camfort_semantics::names::external::is_library_header;
 use camfort_source::{LineRole, SourceNote, line_role};
@@ -46,7 +46,7 @@ impl Coverage {
         let mut coverage = Coverage {
             files: 1,
             has_all_branches: view.project().options().max_configurations > 0,
-            unbalanced_files: usize::from(!view.tree().unbalanced.is_empty()),
+            unbalanced_files: usize::from(!view.tree().nesting_errors.is_empty()),
             ..Coverage::default()
         };
         let mut best = vec![LineCoverage::Inactive; view.texts().root().line_count() as usize];
@@ -73,7 +73,7 @@ impl Coverage {
 
     /// Returns a summary such as `3 files, 2,670 lines; 98 % analysed (39 lines are in branches that no configuration
     /// reaches)`. Unless `lists_details` is set, it mentions `-v` if that option would explain some gaps.
-    pub fn sentence(&self, lists_details: bool) -> String {
+    pub fn summary(&self, lists_details: bool) -> String {
         let analysed = self.lines.saturating_sub(self.unreached_lines + self.unparsed_lines);
         // Rounded down, so that 100 % means every line.
         let percent = (100 * analysed).checked_div(self.lines).unwrap_or(100);
@@ -94,9 +94,9 @@ impl Coverage {
         let gaps: Vec<String> = gaps
             .into_iter()
             .filter(|&(count, ..)| count > 0)
-            .map(|(count, singular, plural, rest)| format!("{} {rest}", quantity(count, singular, plural)))
+            .map(|(count, singular, plural, rest)| format!("{} {rest}", counted_noun(count, singular, plural)))
             .collect();
-        let (files, lines) = (quantity(self.files, "file", "files"), quantity(self.lines, "line", "lines"));
+        let (files, lines) = (counted_noun(self.files, "file", "files"), counted_noun(self.lines, "line", "lines"));
         let gaps = if gaps.is_empty() { String::new() } else { format!(" ({})", gaps.join("; ")) };
         let hint = if has_details && !lists_details { "; -v shows the details" } else { "" };
         format!("{files}, {lines}; {percent} % analysed{gaps}{hint}")
@@ -122,9 +122,9 @@ fn line_coverage(view: &FileView<'_>) -> Vec<LineCoverage> {
     let (tree, texts) = (view.tree(), view.texts());
     let root = texts.root();
     let mut lines = vec![LineCoverage::Analysed; root.line_count() as usize];
-    let unparsed = tree.not_understood().map(|(span, _)| (span, LineCoverage::Unparsed));
-    let inactive = tree.source.inactive.iter().map(|&span| (span, LineCoverage::Inactive));
-    for (span, treatment) in unparsed.chain(inactive).filter(|&(span, _)| texts.in_root(span)) {
+    let unparsed = tree.unparsed_statements().map(|(span, _)| (span, LineCoverage::Unparsed));
+    let inactive = tree.source.inactive_spans.iter().map(|&span| (span, LineCoverage::Inactive));
+    for (span, treatment) in unparsed.chain(inactive).filter(|&(span, _)| texts.is_in_root(span)) {
         let (first, last) = (root.line_at(span.start), root.line_at(span.end.saturating_sub(1)));
         lines.get_mut(first as usize - 1..last as usize).unwrap_or_default().fill(treatment);
     }
@@ -152,6 +152,6 @@ fn unreached_lines(view: &FileView<'_>, lines: &[LineCoverage]) -> usize {
     count
 }
 
-fn quantity(count: usize, singular: &str, plural: &str) -> String {
-    format!("{} {}", grouped(count as u64), if count == 1 { singular } else { plural })
+fn counted_noun(count: usize, singular: &str, plural: &str) -> String {
+    format!("{} {}", with_thousands_separators(count as u64), if count == 1 { singular } else { plural })
 }

@@ -75,7 +75,7 @@ pub struct Exclusions {
     /// Globs with a slash: they match the path below a directory given on the command line, or the whole path.
     paths: GlobSet,
     /// The directory of the configuration file, and that file's globs, which match paths relative to the directory.
-    below: (PathBuf, GlobSet),
+    configuration_globs: (PathBuf, GlobSet),
     /// The output directory of this run.
     output: Option<PathBuf>,
     /// The directories into which symbolic links may lead.
@@ -105,11 +105,11 @@ impl Exclusions {
         let build = |globs: &GlobSetBuilder| globs.build().with_context(|| format!("{key}: too many globs"));
         let below = (below.0.clone(), build(&paths_below)?);
         let output = output.and_then(|path| fs::canonicalize(path).ok());
-        Ok(Exclusions { names: build(&names)?, paths: build(&paths)?, below, output, roots })
+        Ok(Exclusions { names: build(&names)?, paths: build(&paths)?, configuration_globs: below, output, roots })
     }
 
     /// Returns the reason for skipping a directory entry, or `None` if the entry is not skipped.
-    fn reason(&self, entry: &DirEntry, root: &Path) -> Option<SkipReason> {
+    fn skip_reason(&self, entry: &DirEntry, root: &Path) -> Option<SkipReason> {
         let is_output = || self.output.is_some() && fs::canonicalize(entry.path()).ok() == self.output;
         skip_reason(&entry.file_name().to_string_lossy(), entry.file_type().is_dir())
             .or_else(|| self.excludes_path(entry.path(), root).then_some(SkipReason::Excluded))
@@ -138,9 +138,9 @@ impl Exclusions {
     }
 
     /// Returns whether a file is at or below one of the `named_paths` paths and is not excluded.
-    pub fn leave(&self, named_paths: &[PathBuf], file: &Path) -> bool {
-        let file = paths::resolved(file);
-        let is_below = |path: &PathBuf| match file.strip_prefix(paths::resolved(path)) {
+    pub fn includes(&self, named_paths: &[PathBuf], file: &Path) -> bool {
+        let file = paths::normalised(file);
+        let is_below = |path: &PathBuf| match file.strip_prefix(paths::normalised(path)) {
             Ok(below) => !self.skips(path, below),
             Err(_) => false,
         };
@@ -148,9 +148,9 @@ impl Exclusions {
     }
 
     fn is_excluded_below(&self, path: &Path) -> bool {
-        let (directory, globs) = &self.below;
+        let (directory, globs) = &self.configuration_globs;
         let matches = |path: &Path| path.strip_prefix(directory).is_ok_and(|below| globs.is_match(below));
-        !globs.is_empty() && matches(&paths::resolved(path))
+        !globs.is_empty() && matches(&paths::normalised(path))
     }
 }
 
@@ -170,7 +170,7 @@ pub fn find(paths: &[PathBuf], exclusions: &Exclusions) -> DiscoveredFiles {
         match fs::metadata(path) {
             Ok(metadata) if metadata.is_dir() => search(path, exclusions, &mut discovered_files),
             Ok(_) => discovered_files.files.push(path.clone()),
-            Err(error) => discovered_files.unreadable.push((path.clone(), reason(&error))),
+            Err(error) => discovered_files.unreadable.push((path.clone(), error_text(&error))),
         }
     }
     let (mut seen, mut real) = (HashSet::new(), RealPaths::default());
@@ -179,7 +179,7 @@ pub fn find(paths: &[PathBuf], exclusions: &Exclusions) -> DiscoveredFiles {
     let mut candidates = Vec::with_capacity(files.len());
     for path in files.drain(..) {
         let real_path = real.real_path(&path);
-        if exclusions.roots.enclose_real(&real_path) {
+        if exclusions.roots.contains_real_path(&real_path) {
             candidates.push((path, real_path));
         } else {
             unreadable.push((path, LINK_OUT_OF_BOUNDS.to_owned()));
@@ -194,8 +194,8 @@ pub fn find(paths: &[PathBuf], exclusions: &Exclusions) -> DiscoveredFiles {
 
 /// Returns the remaining source files of the projects that contain the `named_paths` paths. The files are spelled like the
 /// given ones: relative to the working directory, unless all given paths are absolute.
-pub fn rest_of_projects(named_paths: &[PathBuf], exclusions: &Exclusions) -> Vec<PathBuf> {
-    let working_directory = named_paths.iter().any(|path| path.is_relative()).then(|| paths::real(Path::new(".")));
+pub fn other_project_files(named_paths: &[PathBuf], exclusions: &Exclusions) -> Vec<PathBuf> {
+    let working_directory = named_paths.iter().any(|path| path.is_relative()).then(|| paths::canonical(Path::new(".")));
     let mut real = RealPaths::default();
     let named_files: HashSet<PathBuf> = named_paths.iter().map(|path| real.real_path(path)).collect();
     let mut files = find(exclusions.roots.projects(), exclusions).files;
@@ -210,10 +210,10 @@ pub fn rest_of_projects(named_paths: &[PathBuf], exclusions: &Exclusions) -> Vec
 /// directories are not followed.
 pub(super) fn files_of_any_kind(root: &Path, exclusions: &Exclusions) -> Vec<PathBuf> {
     let is_wanted = |entry: &DirEntry| {
-        entry.depth() == 0 || !entry.file_type().is_dir() || exclusions.reason(entry, root).is_none()
+        entry.depth() == 0 || !entry.file_type().is_dir() || exclusions.skip_reason(entry, root).is_none()
     };
     let is_readable = |entry: &DirEntry| {
-        entry.file_type().is_file() || entry.path_is_symlink() && exclusions.roots.enclose(entry.path())
+        entry.file_type().is_file() || entry.path_is_symlink() && exclusions.roots.contains(entry.path())
     };
     let entries = WalkDir::new(root).into_iter().filter_entry(is_wanted).flatten();
     entries.filter(is_readable).map(DirEntry::into_path).collect()
@@ -241,14 +241,14 @@ impl RealPaths {
 
 fn search(root: &Path, exclusions: &Exclusions, discovered_files: &mut DiscoveredFiles) {
     let (mut skipped, mut escaping) = (Vec::new(), Vec::new());
-    let is_wanted = |entry: &DirEntry| match exclusions.reason(entry, root).filter(|_| entry.depth() > 0) {
+    let is_wanted = |entry: &DirEntry| match exclusions.skip_reason(entry, root).filter(|_| entry.depth() > 0) {
         Some(reason) => {
             if entry.file_type().is_dir() || is_fortran(entry.path()) {
                 skipped.push((entry.path().to_path_buf(), reason));
             }
             false
         }
-        None if entry.path_is_symlink() && entry.file_type().is_dir() && !exclusions.roots.enclose(entry.path()) => {
+        None if entry.path_is_symlink() && entry.file_type().is_dir() && !exclusions.roots.contains(entry.path()) => {
             escaping.push(entry.path().to_path_buf());
             false
         }
@@ -270,7 +270,7 @@ fn search(root: &Path, exclusions: &Exclusions, discovered_files: &mut Discovere
                 if path.is_symlink() && error.io_error().is_some_and(|error| error.kind() == io::ErrorKind::NotFound) {
                     discovered_files.skipped.push((path, SkipReason::DanglingLink));
                 } else {
-                    let reason = error.io_error().map_or_else(|| error.to_string(), reason);
+                    let reason = error.io_error().map_or_else(|| error.to_string(), error_text);
                     discovered_files.unreadable.push((path, reason));
                 }
             }
@@ -278,16 +278,16 @@ fn search(root: &Path, exclusions: &Exclusions, discovered_files: &mut Discovere
     }
     discovered_files.skipped.append(&mut skipped);
     // Only the link is reported, so that no name from outside is shown. A link to a directory of data is not an error.
-    let is_lost = |entry: DirEntry| is_fortran(entry.path()) && !exclusions.roots.enclose(entry.path());
+    let is_lost = |entry: DirEntry| is_fortran(entry.path()) && !exclusions.roots.contains(entry.path());
     escaping.retain(|link| {
-        let is_searched = |entry: &DirEntry| entry.depth() == 0 || exclusions.reason(entry, root).is_none();
+        let is_searched = |entry: &DirEntry| entry.depth() == 0 || exclusions.skip_reason(entry, root).is_none();
         WalkDir::new(link).into_iter().filter_entry(is_searched).flatten().any(is_lost)
     });
     discovered_files.unreadable.extend(escaping.into_iter().map(|link| (link, LINK_OUT_OF_BOUNDS.to_owned())));
 }
 
 /// Returns the system's error message without its error number.
-pub fn reason(error: &io::Error) -> String {
+pub fn error_text(error: &io::Error) -> String {
     let text = error.to_string();
     match text.split_once(" (os error") {
         Some((words, _)) => words.to_owned(),

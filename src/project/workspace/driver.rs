@@ -9,7 +9,7 @@ use anyhow::anyhow;
 use camfort_semantics::names::ModuleSummary;
 use camfort_semantics::names::external::external_module;
 
-use super::in_order::in_order;
+use super::in_order::process_in_order;
 use super::{FileView, ModuleSearch, Project, ResultCache, SourceOptions, discovery};
 
 /// The stack size of a thread. Deeply nested expressions are parsed recursively.
@@ -69,7 +69,7 @@ impl Driver {
     }
 
     /// Returns a thread count that keeps all cores busy while some threads wait for the summaries of other files.
-    pub fn with_spare_thread() -> Option<u16> {
+    pub fn thread_count_with_spare() -> Option<u16> {
         u16::try_from(std::thread::available_parallelism().ok()?.get() + 1).ok()
     }
 
@@ -81,19 +81,19 @@ impl Driver {
     /// Processes all items in parallel, and passes the results to `take` in item order on the calling thread, which
     /// must not be one of the driver's threads. If `take` returns `Break`, no further item is started and the break
     /// value is returned.
-    pub fn each<T: Sync, R: Send, B: Send>(
+    pub fn for_each<T: Sync, R: Send, B: Send>(
         &self,
         items: &[T],
         work: impl Fn(&T) -> R + Sync,
         take: impl FnMut(R) -> ControlFlow<B>,
     ) -> Option<B> {
-        in_order(&self.threads, items, work, take)
+        process_in_order(&self.threads, items, work, take)
     }
 
     /// Processes all items in parallel and returns the results in item order.
     pub fn map<T: Sync, R: Send>(&self, items: &[T], work: impl Fn(&T) -> R + Sync) -> Vec<R> {
         let mut results = Vec::with_capacity(items.len());
-        self.each(items, work, |result| {
+        self.for_each(items, work, |result| {
             results.push(result);
             ControlFlow::<()>::Continue(())
         });
@@ -102,7 +102,7 @@ impl Driver {
 
     /// Builds the project for `paths`, indexing the modules of the `indexed` files and, if needed, of the `other_files`.
     /// Calls `on_indexed` after each file is indexed.
-    pub fn project(
+    pub fn build_project(
         &self,
         paths: &[PathBuf],
         indexed: &[PathBuf],
@@ -115,16 +115,16 @@ impl Driver {
         let (mut modules, mut used_modules, mut inclusions) = (Vec::new(), HashSet::new(), Vec::new());
         let search = ModuleSearch::new(&options);
         let index_file = |path: &PathBuf| match cache {
-            Some(cache) => cache.get_or_compute_for(path, &|| search.look(path)),
-            None => search.look(path),
+            Some(cache) => cache.get_or_compute_for(path, &|| search.scan_file(path)),
+            None => search.scan_file(path),
         };
-        self.each(
+        self.for_each(
             indexed,
             |path| (path.clone(), index_file(path)),
             |(path, file_modules)| {
-                inclusions.push((path, file_modules.included));
+                inclusions.push((path, file_modules.included_files));
                 modules.extend(file_modules.modules);
-                used_modules.extend(file_modules.used);
+                used_modules.extend(file_modules.used_modules);
                 on_indexed();
                 ControlFlow::<()>::Continue(())
             },
@@ -147,11 +147,11 @@ impl Driver {
             module.external_functions.retain(|function| !given_functions.contains(&function.name));
             modules.push(module);
         }
-        Project::new(paths, modules, options).with_inclusions(inclusions).with_rest(other_paths)
+        Project::new(paths, modules, options).with_inclusions(inclusions).with_other_paths(other_paths)
     }
 
-    /// Processes files of a project as [`Driver::each`] does. An internal error in one file does not affect the others.
-    pub fn each_file<T: Sync, R: Send, B: Send>(
+    /// Processes files of a project as [`Driver::for_each`] does. An internal error in one file does not affect the others.
+    pub fn for_each_file<T: Sync, R: Send, B: Send>(
         &self,
         project: &Project,
         files: &[T],
@@ -164,11 +164,11 @@ impl Driver {
             let path = path(file);
             let _file = tracing::debug_span!("file", ?path).entered();
             let read = project.read(path);
-            let view = read.map_err(|error| FileFailure::Unreadable(discovery::reason(&error)))?;
+            let view = read.map_err(|error| FileFailure::Unreadable(discovery::error_text(&error)))?;
             catch_unwind(AssertUnwindSafe(|| work(file, &view))).map_err(|_| FileFailure::Internal)
         };
         let mut remaining_files = files.iter();
-        self.each(files, process_file, |result| match remaining_files.next() {
+        self.for_each(files, process_file, |result| match remaining_files.next() {
             Some(file) => take(file, result),
             None => ControlFlow::Continue(()),
         })

@@ -43,7 +43,7 @@ impl ExpansionCommand {
         let command = self.text();
         let failed =
             |reason: String| format!("'{command}' could not expand this file, so it is read unexpanded: {reason}");
-        let output = self.output(path, text).map_err(|error| failed(super::discovery::reason(&error)))?;
+        let output = self.output(path, text).map_err(|error| failed(super::discovery::error_text(&error)))?;
         if !output.status.success() {
             let error_output = String::from_utf8_lossy(&output.stderr);
             let last = error_output.lines().rev().find(|line| !line.trim().is_empty()).unwrap_or("no reason given");
@@ -89,9 +89,9 @@ struct ExpandedLine {
     /// The line of the original file that produced this line.
     original: Span,
     /// Offset of the first character of the original line.
-    first: u32,
+    first_character: u32,
     /// Whether this line equals the original line, byte for byte.
-    is_same: bool,
+    is_unchanged: bool,
     /// Whether this is the first line that the original line produced.
     is_first: bool,
     /// Whether this is the only line that the original line produced.
@@ -111,7 +111,7 @@ impl ExpandedText {
         for span in lines(&text) {
             let line = slice(&text, span);
             let mut is_marker = false;
-            if let Some((marker_line, file)) = marker(line) {
+            if let Some((marker_line, file)) = line_marker(line) {
                 is_marker = true;
                 in_root = root.get_or_insert_with(|| file.to_vec()) == file;
                 // Text from another file is attributed to the line that includes it.
@@ -128,8 +128,8 @@ impl ExpandedText {
                 ExpandedLine {
                     start: span.start,
                     original: from,
-                    first,
-                    is_same: is_unchanged,
+                    first_character: first,
+                    is_unchanged,
                     is_first: *count == 1,
                     is_only: true,
                 },
@@ -149,89 +149,91 @@ impl ExpandedText {
     }
 
     /// Maps the spans in the prescanned output of the preprocessor command back to the original file.
-    pub(super) fn in_file(&self, mut source: Prescanned) -> Prescanned {
+    pub(super) fn map_to_original(&self, mut source: Prescanned) -> Prescanned {
         let mut texts = SourceTexts::new(&source.texts.root().path, self.original.clone());
         for text in source.texts.all().iter().skip(1) {
             texts.add(&text.path, text.bytes.clone());
         }
         source.texts = texts;
         for statement in &mut source.statements {
-            statement.from_macro |= !self.keeps(statement.span);
-            statement.span = self.span(statement.span);
+            statement.from_macro |= !self.preserves(statement.span);
+            statement.span = self.original_span(statement.span);
         }
         for origin in &mut source.origins {
-            *origin = self.offset(*origin);
+            *origin = self.original_offset(*origin);
         }
         source
             .comments
-            .retain(|comment| self.line(comment.span.start).is_none_or(|line| line.is_same && line.is_first));
+            .retain(|comment| self.line_at(comment.span.start).is_none_or(|line| line.is_unchanged && line.is_first));
         for comment in &mut source.comments {
-            comment.span = self.exact(comment.span);
+            comment.span = self.exact_span(comment.span);
         }
-        source.directives.retain(|directive| self.line(directive.span.start).is_none_or(|line| line.is_same));
+        source.directives.retain(|directive| self.line_at(directive.span.start).is_none_or(|line| line.is_unchanged));
         for directive in &mut source.directives {
-            directive.span = self.exact(directive.span);
+            directive.span = self.exact_span(directive.span);
         }
-        for span in &mut source.inactive {
-            *span = self.span(*span);
+        for span in &mut source.inactive_spans {
+            *span = self.original_span(*span);
         }
         for (span, _) in source.notes.iter_mut().filter(|(span, _)| *span != Span::default()) {
-            *span = self.span(*span);
+            *span = self.original_span(*span);
         }
         source
     }
 
     /// Returns the expanded line that contains an offset, or `None` if the offset is in an included file.
-    fn line(&self, offset: u32) -> Option<&ExpandedLine> {
-        (offset as usize <= self.text.len()).then(|| &self.lines[self.index(offset)])
+    fn line_at(&self, offset: u32) -> Option<&ExpandedLine> {
+        (offset as usize <= self.text.len()).then(|| &self.lines[self.line_index(offset)])
     }
 
-    fn index(&self, offset: u32) -> usize {
+    fn line_index(&self, offset: u32) -> usize {
         self.lines.partition_point(|line| line.start <= offset).max(1) - 1
     }
 
     /// Returns whether the preprocessor command left all lines of a span unchanged and did not repeat them.
-    fn keeps(&self, span: Span) -> bool {
+    fn preserves(&self, span: Span) -> bool {
         if span.start as usize > self.text.len() {
             return true;
         }
-        let last = self.index(span.end.max(span.start + 1) - 1);
-        self.lines[self.index(span.start)..=last].iter().all(|line| line.is_same && line.is_only)
+        let last = self.line_index(span.end.max(span.start + 1) - 1);
+        self.lines[self.line_index(span.start)..=last].iter().all(|line| line.is_unchanged && line.is_only)
     }
 
-    fn offset(&self, offset: u32) -> u32 {
-        match self.line(offset) {
-            Some(line) if line.is_same && line.is_only => self.exactly(line, offset),
-            Some(line) => line.first,
+    fn original_offset(&self, offset: u32) -> u32 {
+        match self.line_at(offset) {
+            Some(line) if line.is_unchanged && line.is_only => self.exact_offset(line, offset),
+            Some(line) => line.first_character,
             // The offsets of the texts after the file shift with its length.
             None => offset - self.text.len() as u32 + self.original.len() as u32,
         }
     }
 
-    fn exactly(&self, line: &ExpandedLine, offset: u32) -> u32 {
+    fn exact_offset(&self, line: &ExpandedLine, offset: u32) -> u32 {
         (line.original.start + (offset - line.start)).min(line.original.end)
     }
 
-    fn exact(&self, span: Span) -> Span {
-        match self.line(span.start) {
-            Some(line) => Span::new(self.exactly(line, span.start), self.exactly(line, span.end)),
-            None => Span::new(self.offset(span.start), self.offset(span.end)),
+    fn exact_span(&self, span: Span) -> Span {
+        match self.line_at(span.start) {
+            Some(line) => Span::new(self.exact_offset(line, span.start), self.exact_offset(line, span.end)),
+            None => Span::new(self.original_offset(span.start), self.original_offset(span.end)),
         }
     }
 
-    fn span(&self, span: Span) -> Span {
-        let (start, last) = (self.offset(span.start), span.end.max(span.start + 1) - 1);
-        let end = match self.line(last) {
-            Some(line) if line.is_same && line.is_only => self.exactly(line, last) + u32::from(span.end > span.start),
+    fn original_span(&self, span: Span) -> Span {
+        let (start, last) = (self.original_offset(span.start), span.end.max(span.start + 1) - 1);
+        let end = match self.line_at(last) {
+            Some(line) if line.is_unchanged && line.is_only => {
+                self.exact_offset(line, last) + u32::from(span.end > span.start)
+            }
             Some(line) => line.original.end,
-            None => self.offset(span.end),
+            None => self.original_offset(span.end),
         };
         Span::new(start, end.max(start))
     }
 }
 
 /// Builds the note that the preprocessor command failed on a file.
-pub(super) fn not_expanded(reason: String) -> (Span, SourceNote) {
+pub(super) fn failure_note(reason: String) -> (Span, SourceNote) {
     (Span::default(), SourceNote::Preprocessor { reason })
 }
 
@@ -252,7 +254,7 @@ fn slice(text: &[u8], span: Span) -> &[u8] {
 }
 
 /// Returns the line number and file name in a line marker such as `# 12 "file"`.
-fn marker(line: &[u8]) -> Option<(u32, &[u8])> {
+fn line_marker(line: &[u8]) -> Option<(u32, &[u8])> {
     let rest = line.strip_prefix(b"#")?;
     let rest = rest.strip_prefix(b"line").unwrap_or(rest).trim_ascii_start();
     let digits = rest.iter().take_while(|byte| byte.is_ascii_digit()).count();

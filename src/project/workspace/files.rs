@@ -107,7 +107,7 @@ impl Files {
 
     /// Adds a cache of missing files. Use it for one run only: a file that is created later is not found.
     #[must_use]
-    pub fn remembering_what_is_missing(self) -> Self {
+    pub fn with_missing_file_cache(self) -> Self {
         let missing: Mutex<FxHashSet<PathBuf>> = Mutex::default();
         Files::new(move |path| {
             let missing = || missing.lock().unwrap_or_else(PoisonError::into_inner);
@@ -133,7 +133,7 @@ impl Files {
     }
 
     /// Returns the function that reads files, for code that does not know this type.
-    pub(super) fn function(&self) -> ReadFile {
+    pub(super) fn read_function(&self) -> ReadFile {
         let files = self.clone();
         Arc::new(move |path| files.read(path))
     }

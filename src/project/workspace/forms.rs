@@ -23,7 +23,7 @@ pub enum FixedLineLength {
 
 /// Options that override the defaults for the files that match a glob.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct SpecialFiles {
+pub struct GlobOverrides {
     /// The glob that selects the files. With a slash, it matches the path relative to the base directory. Without a
     /// slash, it matches the file name at any depth.
     pub glob: String,
@@ -32,7 +32,7 @@ pub struct SpecialFiles {
     /// The fixed-form line length, if it is overridden.
     pub fixed_line_length: Option<FixedLineLength>,
     /// Macros that are defined outside the files and expand to types.
-    pub types: Vec<String>,
+    pub type_macros: Vec<String>,
     /// Macros that are defined before the file is read, as `NAME` or `NAME=VALUE`.
     pub defines: Vec<String>,
     /// The external command that preprocesses the files before they are read.
@@ -40,9 +40,9 @@ pub struct SpecialFiles {
 }
 
 /// Formats all options on one line, without machine-dependent parts.
-impl Display for SpecialFiles {
+impl Display for GlobOverrides {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let SpecialFiles { glob, form, fixed_line_length, types, defines, expansion } = self;
+        let GlobOverrides { glob, form, fixed_line_length, type_macros: types, defines, expansion } = self;
         write!(f, "{glob}:")?;
         form.iter().try_for_each(|form| write!(f, " form {form:?}"))?;
         fixed_line_length.iter().try_for_each(|length| write!(f, " fixed line length {length:?}"))?;
@@ -55,54 +55,54 @@ impl Display for SpecialFiles {
 /// The overrides that apply to one file. The lists hold only items that are added to the defaults.
 #[derive(Debug, Default)]
 #[allow(missing_docs, reason = "the fields of SpecialFiles")]
-pub struct SpecialFile<'f> {
+pub struct FileOverrides<'f> {
     pub form: Option<FormChoice>,
     pub fixed_line_length: Option<FixedLineLength>,
-    pub types: Vec<&'f str>,
+    pub type_macros: Vec<&'f str>,
     pub defines: Vec<&'f str>,
     pub expansion: Option<&'f ExpansionCommand>,
 }
 
 /// The per-file overrides of a run, selected by glob.
 #[derive(Clone, Debug, Default)]
-pub struct FileForms {
+pub struct PerFileSettings {
     base: PathBuf,
     globs: GlobSet,
-    special: Vec<SpecialFiles>,
+    overrides: Vec<GlobOverrides>,
 }
 
-impl FileForms {
+impl PerFileSettings {
     /// Compiles the globs, which are relative to the absolute path `base`. If several globs match a file, later
     /// settings override earlier ones, and lists are concatenated. The error is the first invalid glob, with its index.
-    pub fn new(base: PathBuf, special_files: Vec<SpecialFiles>) -> Result<Self, (usize, globset::Error)> {
+    pub fn new(base: PathBuf, special_files: Vec<GlobOverrides>) -> Result<Self, (usize, globset::Error)> {
         let mut globs = GlobSetBuilder::new();
         for (number, files) in special_files.iter().enumerate() {
-            let glob = GlobBuilder::new(&paths::glob_below(&files.glob)).literal_separator(true).build();
+            let glob = GlobBuilder::new(&paths::glob_pattern(&files.glob)).literal_separator(true).build();
             globs.add(glob.map_err(|error| (number, error))?);
         }
         let globs = globs.build().map_err(|error| (0, error))?;
-        Ok(FileForms { base, globs, special: special_files })
+        Ok(PerFileSettings { base, globs, overrides: special_files })
     }
 
     /// Returns the overrides in order.
-    pub fn special(&self) -> &[SpecialFiles] {
-        &self.special
+    pub fn overrides(&self) -> &[GlobOverrides] {
+        &self.overrides
     }
 
     /// Returns the overrides for a file.
-    pub fn special_file(&self, path: &Path) -> SpecialFile<'_> {
-        let mut file = SpecialFile::default();
-        if self.special.is_empty() {
+    pub fn overrides_for(&self, path: &Path) -> FileOverrides<'_> {
+        let mut file = FileOverrides::default();
+        if self.overrides.is_empty() {
             return file;
         }
-        let path = paths::resolved(path);
+        let path = paths::normalised(path);
         let Ok(below) = path.strip_prefix(&self.base) else { return file };
-        for SpecialFiles { form, fixed_line_length, types, defines, expansion, .. } in
-            self.globs.matches(below).into_iter().map(|number| &self.special[number])
+        for GlobOverrides { form, fixed_line_length, type_macros: types, defines, expansion, .. } in
+            self.globs.matches(below).into_iter().map(|number| &self.overrides[number])
         {
             file.form = form.or(file.form);
             file.fixed_line_length = fixed_line_length.or(file.fixed_line_length);
-            file.types.extend(types.iter().map(String::as_str));
+            file.type_macros.extend(types.iter().map(String::as_str));
             file.defines.extend(defines.iter().map(String::as_str));
             file.expansion = expansion.as_ref().or(file.expansion);
         }
@@ -114,21 +114,25 @@ impl FileForms {
 mod tests {
     use super::*;
 
-    fn special(glob: &str, form: Option<FormChoice>, fixed_line_length: Option<FixedLineLength>) -> SpecialFiles {
-        SpecialFiles { glob: glob.into(), form, fixed_line_length, ..SpecialFiles::default() }
+    fn glob_overrides(
+        glob: &str,
+        form: Option<FormChoice>,
+        fixed_line_length: Option<FixedLineLength>,
+    ) -> GlobOverrides {
+        GlobOverrides { glob: glob.into(), form, fixed_line_length, ..GlobOverrides::default() }
     }
 
     #[test]
     fn the_last_glob_that_matches_wins_key_by_key() {
-        let working_directory = paths::resolved(Path::new("."));
+        let working_directory = paths::normalised(Path::new("."));
         let special_files = vec![
-            special("*.inc", Some(FormChoice::Fixed), None),
-            special("old/**", Some(FormChoice::Fixed), Some(FixedLineLength::Unlimited)),
-            special("./old/new/*", Some(FormChoice::Free), None),
+            glob_overrides("*.inc", Some(FormChoice::Fixed), None),
+            glob_overrides("old/**", Some(FormChoice::Fixed), Some(FixedLineLength::Unlimited)),
+            glob_overrides("./old/new/*", Some(FormChoice::Free), None),
         ];
-        let forms = FileForms::new(working_directory.clone(), special_files).expect("globs");
+        let forms = PerFileSettings::new(working_directory.clone(), special_files).expect("globs");
         let layout_of = |path: &Path| {
-            let file = forms.special_file(path);
+            let file = forms.overrides_for(path);
             (file.form.unwrap_or(FormChoice::Auto), file.fixed_line_length.unwrap_or_default())
         };
         assert_eq!(layout_of(Path::new("a.f90")), (FormChoice::Auto, FixedLineLength::Auto));
@@ -140,7 +144,10 @@ mod tests {
 
     #[test]
     fn a_bad_glob_is_named() {
-        let forms = FileForms::new(PathBuf::new(), vec![special("a", None, None), special("[", None, None)]);
+        let forms = PerFileSettings::new(
+            PathBuf::new(),
+            vec![glob_overrides("a", None, None), glob_overrides("[", None, None)],
+        );
         assert_eq!(forms.map(|_| ()).map_err(|(number, _)| number), Err(1));
     }
 }

@@ -22,7 +22,7 @@ use camfort_diagnostics::paths;
 
 /// The environment variables that git inherits. They let git start, and locate the user's own configuration, which may
 /// declare a `safe.directory`.
-const INHERITED: [&str; 9] = [
+const INHERITED_VARIABLES: [&str; 9] = [
     "HOME",
     "XDG_CONFIG_HOME",
     "SUDO_UID",
@@ -35,7 +35,7 @@ const INHERITED: [&str; 9] = [
 ];
 
 /// A path that is not a directory and contains no program.
-const NOWHERE: &str = if cfg!(windows) { "NUL" } else { "/dev/null" };
+const UNUSABLE_PATH: &str = if cfg!(windows) { "NUL" } else { "/dev/null" };
 
 /// A request to git.
 #[derive(Clone, Copy, Debug)]
@@ -72,8 +72,10 @@ impl Repository {
     /// When no directory above the path has a `.git` entry.
     pub(super) fn containing(path: &Path) -> anyhow::Result<Self> {
         let directory = if path.is_dir() { path } else { path.parent().unwrap_or(path) };
-        let directory = paths::real(&Path::new(".").join(directory));
-        let Some(root) = paths::work_tree(&directory) else { bail!("'{}' is not in a git repository", path.display()) };
+        let directory = paths::canonical(&Path::new(".").join(directory));
+        let Some(root) = paths::work_tree_root(&directory) else {
+            bail!("'{}' is not in a git repository", path.display())
+        };
         Ok(Repository { root: root.to_path_buf(), program: installed_program() })
     }
 
@@ -97,9 +99,9 @@ impl Repository {
 
     /// Builds the command for a query.
     pub(super) fn command(&self, query: GitQuery<'_>) -> Command {
-        let mut command = self.closed_environment();
+        let mut command = self.isolated_command();
         command.arg("--no-pager").arg("-C").arg(&self.root);
-        for setting in ["safe.bareRepository=explicit", "core.fsmonitor=", &format!("core.hooksPath={NOWHERE}")] {
+        for setting in ["safe.bareRepository=explicit", "core.fsmonitor=", &format!("core.hooksPath={UNUSABLE_PATH}")] {
             command.args(["-c", setting]);
         }
         match query {
@@ -117,15 +119,15 @@ impl Repository {
         command
     }
 
-    fn closed_environment(&self) -> Command {
+    fn isolated_command(&self) -> Command {
         let mut command = Command::new(self.program.as_deref().unwrap_or(Path::new("git")));
         command.env_clear().envs(env::vars_os().filter(|(name, _)| is_inherited(name)));
         match self.program {
-            Some(_) => command.env("PATH", NOWHERE).env("GIT_EXEC_PATH", NOWHERE),
+            Some(_) => command.env("PATH", UNUSABLE_PATH).env("GIT_EXEC_PATH", UNUSABLE_PATH),
             None => command.envs(env::var_os("PATH").map(|path| ("PATH", path))),
         };
         // For commands like `git commit -a`, git gives its hooks a temporary index. It is not for other repositories.
-        let is_current = paths::work_tree(&paths::real(Path::new("."))) == Some(&self.root);
+        let is_current = paths::work_tree_root(&paths::canonical(Path::new("."))) == Some(&self.root);
         command
             .envs(env::vars_os().filter(|(name, _)| is_current && name == "GIT_INDEX_FILE"))
             .envs(self.root.parent().map(|parent| ("GIT_CEILING_DIRECTORIES", parent)))
@@ -142,7 +144,7 @@ impl Repository {
 
 fn is_inherited(name: &OsStr) -> bool {
     let name = name.to_string_lossy().to_ascii_uppercase();
-    INHERITED.contains(&name.as_str()) || name.starts_with("GIT_CONFIG_")
+    INHERITED_VARIABLES.contains(&name.as_str()) || name.starts_with("GIT_CONFIG_")
 }
 
 /// Returns the executable in git's own installation directory. The `git` on `PATH` may be a wrapper that itself needs

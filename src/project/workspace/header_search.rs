@@ -49,7 +49,7 @@ struct HeaderIndex {
 impl HeaderSearch {
     /// Creates a search below these directories. It skips the subdirectories that the search for sources skips.
     pub fn new(directories: &[PathBuf], exclusions: Arc<Exclusions>) -> Self {
-        let mut directories: Vec<PathBuf> = directories.iter().map(|directory| paths::real(directory)).collect();
+        let mut directories: Vec<PathBuf> = directories.iter().map(|directory| paths::canonical(directory)).collect();
         directories.sort();
         directories.dedup();
         HeaderSearch(Some(Arc::new(HeaderIndex {
@@ -70,7 +70,7 @@ impl HeaderSearch {
 
     /// Returns a search with the same exclusions below other directories.
     #[must_use]
-    pub fn below(&self, directories: &[PathBuf]) -> Self {
+    pub fn with_directories(&self, directories: &[PathBuf]) -> Self {
         let relocate = |index: &Arc<HeaderIndex>| HeaderSearch::new(directories, Arc::clone(&index.exclusions));
         self.0.as_ref().map(relocate).unwrap_or_default()
     }
@@ -120,13 +120,13 @@ impl HeaderSearch {
         let index = self.0.as_ref()?;
         let (all_candidates, layout) = (index.candidates(name), &index.layout().0);
         let candidates = Vec::from_iter(all_candidates.iter().filter(|(path, _)| !layout.is_foreign(path, source)));
-        let display_path = |path: &Path| paths::below(&index.working_directory, path);
-        let single = |path: &Path| HeaderChoice { path: display_path(path), rivals: Vec::new() };
+        let display_path = |path: &Path| paths::strip_root(&index.working_directory, path);
+        let single = |path: &Path| HeaderChoice { path: display_path(path), alternatives: Vec::new() };
         if let [(path, _)] = candidates[..] {
             return Some(single(path));
         }
         let samples = layout.samples_of(Path::new(name)).filter(|path| !layout.is_foreign(path, source));
-        let source = LazyCell::new(|| paths::real(source));
+        let source = LazyCell::new(|| paths::canonical(source));
         let distance = |path: &Path| {
             let shared = path.components().zip(source.components()).take_while(|(left, right)| left == right).count();
             (Reverse(shared), path.components().count())
@@ -146,7 +146,10 @@ impl HeaderSearch {
         let is_settled = nearest.parent() == source.parent() && !is_default()
             || candidates.iter().all(|(path, _)| is_parallel(path));
         let rivals = candidates.iter().filter(|(_, candidate_hash)| candidate_hash != hash && !is_settled);
-        Some(HeaderChoice { path: display_path(nearest), rivals: rivals.map(|(path, _)| display_path(path)).collect() })
+        Some(HeaderChoice {
+            path: display_path(nearest),
+            alternatives: rivals.map(|(path, _)| display_path(path)).collect(),
+        })
     }
 }
 
@@ -165,7 +168,7 @@ impl HeaderIndex {
         if let Some(candidates) = cache().get(name) {
             return Arc::clone(candidates);
         }
-        let suffix = paths::below(Path::new(""), Path::new(name));
+        let suffix = paths::strip_root(Path::new(""), Path::new(name));
         let same_name_files = suffix.file_name().and_then(|file_name| self.files().get(file_name));
         let matching = same_name_files.into_iter().flatten().filter(|path| path.ends_with(&suffix));
         let hashed = matching.filter_map(|path| Some((path.clone(), digest(&files::read(path).ok()?))));

@@ -12,7 +12,7 @@ const ITEMS_PER_THREAD: usize = 64;
 
 /// The number of results that the consumer waits for at a time. Waking it for each result would cost more than reading
 /// a small file.
-const RESULTS_AT_ONCE: usize = 16;
+const RESULT_BATCH_SIZE: usize = 16;
 
 /// Processes all items on the threads, and passes the results to `take` in item order as they become ready. The calling
 /// thread must not be one of the workers. If `take` returns `Break`, no further item is started and the break value is
@@ -21,7 +21,7 @@ const RESULTS_AT_ONCE: usize = 16;
 /// # Panics
 ///
 /// When `work` panics, after the earlier results have been taken.
-pub(super) fn in_order<T: Sync, R: Send, B: Send>(
+pub(super) fn process_in_order<T: Sync, R: Send, B: Send>(
     threads: &rayon_core::ThreadPool,
     items: &[T],
     work: impl Fn(&T) -> R + Sync,
@@ -30,8 +30,8 @@ pub(super) fn in_order<T: Sync, R: Send, B: Send>(
     let thread_count = threads.current_num_threads();
     let queue = ResultQueue::new(items.len(), ITEMS_PER_THREAD * thread_count);
     let serve = || {
-        while let Some(number) = queue.begin() {
-            queue.end(number, catch_unwind(AssertUnwindSafe(|| work(&items[number]))));
+        while let Some(number) = queue.start_item() {
+            queue.finish_item(number, catch_unwind(AssertUnwindSafe(|| work(&items[number]))));
         }
     };
     threads.in_place_scope(|scope| {
@@ -56,34 +56,40 @@ pub(super) fn in_order<T: Sync, R: Send, B: Send>(
 struct ResultQueue<R> {
     state: Mutex<OrderState<R>>,
     /// Signals that a result is ready.
-    ready: Condvar,
+    result_ready: Condvar,
     /// Signals that a result was taken, so the queue has room.
-    room: Condvar,
-    items: usize,
-    most: usize,
+    room_available: Condvar,
+    item_count: usize,
+    capacity: usize,
 }
 
 struct OrderState<R> {
     /// The number of results that the consumer has taken from the queue.
-    taken: usize,
-    /// The results, starting at the item with index `taken`. An item in progress has `None`.
+    taken_count: usize,
+    /// The results, starting at the item with index `taken_count`. An item in progress has `None`.
     results: VecDeque<Option<thread::Result<R>>>,
     /// The number of threads that wait for room in the queue.
-    waiting: usize,
-    stopped: bool,
+    waiting_threads: usize,
+    is_stopped: bool,
 }
 
 impl<R> OrderState<R> {
     /// Returns the number of items that have been started.
-    fn begun(&self) -> usize {
-        self.taken + self.results.len()
+    fn started_count(&self) -> usize {
+        self.taken_count + self.results.len()
     }
 }
 
 impl<R> ResultQueue<R> {
     fn new(items: usize, capacity: usize) -> Self {
-        let state = OrderState { taken: 0, results: VecDeque::new(), waiting: 0, stopped: false };
-        ResultQueue { state: Mutex::new(state), ready: Condvar::new(), room: Condvar::new(), items, most: capacity }
+        let state = OrderState { taken_count: 0, results: VecDeque::new(), waiting_threads: 0, is_stopped: false };
+        ResultQueue {
+            state: Mutex::new(state),
+            result_ready: Condvar::new(),
+            room_available: Condvar::new(),
+            item_count: items,
+            capacity,
+        }
     }
 
     fn state(&self) -> MutexGuard<'_, OrderState<R>> {
@@ -91,30 +97,30 @@ impl<R> ResultQueue<R> {
     }
 
     /// Waits for room in the queue and returns the index of the next item to process.
-    fn begin(&self) -> Option<usize> {
+    fn start_item(&self) -> Option<usize> {
         let mut state = self.state();
-        while !state.stopped && state.results.len() >= self.most {
-            state.waiting += 1;
-            state = self.room.wait(state).unwrap_or_else(PoisonError::into_inner);
-            state.waiting -= 1;
+        while !state.is_stopped && state.results.len() >= self.capacity {
+            state.waiting_threads += 1;
+            state = self.room_available.wait(state).unwrap_or_else(PoisonError::into_inner);
+            state.waiting_threads -= 1;
         }
-        let number = state.begun();
-        if state.stopped || number == self.items {
+        let number = state.started_count();
+        if state.is_stopped || number == self.item_count {
             return None;
         }
         state.results.push_back(None);
         Some(number)
     }
 
-    fn end(&self, number: usize, result: thread::Result<R>) {
+    fn finish_item(&self, number: usize, result: thread::Result<R>) {
         let mut state = self.state();
-        let slot = number - state.taken;
+        let slot = number - state.taken_count;
         state.results[slot] = Some(result);
         let is_first_ready = matches!(state.results.front(), Some(Some(_)));
-        let should_notify = state.results.len() >= RESULTS_AT_ONCE || state.begun() == self.items;
+        let should_notify = state.results.len() >= RESULT_BATCH_SIZE || state.started_count() == self.item_count;
         drop(state);
         if is_first_ready && should_notify {
-            self.ready.notify_one();
+            self.result_ready.notify_one();
         }
     }
 
@@ -125,15 +131,15 @@ impl<R> ResultQueue<R> {
             if let Some(Some(_)) = state.results.front()
                 && let Some(Some(result)) = state.results.pop_front()
             {
-                state.taken += 1;
-                let is_waited_for = state.waiting > 0;
+                state.taken_count += 1;
+                let is_waited_for = state.waiting_threads > 0;
                 drop(state);
                 if is_waited_for {
-                    self.room.notify_one();
+                    self.room_available.notify_one();
                 }
                 return result;
             }
-            state = self.ready.wait(state).unwrap_or_else(PoisonError::into_inner);
+            state = self.result_ready.wait(state).unwrap_or_else(PoisonError::into_inner);
         }
     }
 }
@@ -143,8 +149,8 @@ struct StopGuard<'q, R>(&'q ResultQueue<R>);
 
 impl<R> Drop for StopGuard<'_, R> {
     fn drop(&mut self) {
-        self.0.state().stopped = true;
-        self.0.room.notify_all();
+        self.0.state().is_stopped = true;
+        self.0.room_available.notify_all();
     }
 }
 
@@ -168,7 +174,7 @@ mod tests {
             }
             item * 2
         };
-        let broken = in_order(&threads(), &items, work, |result| {
+        let broken = process_in_order(&threads(), &items, work, |result| {
             results.push(result);
             ControlFlow::<()>::Continue(())
         });
@@ -181,7 +187,7 @@ mod tests {
         let items = vec![(); 10_000];
         let begun = AtomicUsize::new(0);
         let mut result_count = 0;
-        let broken = in_order(
+        let broken = process_in_order(
             &threads(),
             &items,
             |()| begun.fetch_add(1, Ordering::SeqCst),
@@ -200,7 +206,7 @@ mod tests {
         let items: Vec<usize> = (0..1000).collect();
         let mut result_count = 0;
         let outcome = catch_unwind(AssertUnwindSafe(|| {
-            in_order(
+            process_in_order(
                 &threads(),
                 &items,
                 |&item| assert!(item != 300),

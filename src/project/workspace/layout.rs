@@ -38,7 +38,7 @@ pub(crate) struct ProgramLayout {
     /// The files that may call Fortran procedures, but are not analysed: other languages and templates of sources.
     pub other_sources: BTreeSet<PathBuf>,
     /// The homes of the directories that were looked up, as they were spelled.
-    homes: Mutex<FxHashMap<OsString, Option<PathBuf>>>,
+    program_directory_cache: Mutex<FxHashMap<OsString, Option<PathBuf>>>,
 }
 
 impl Hash for ProgramLayout {
@@ -70,13 +70,13 @@ impl ProgramLayout {
     }
 
     /// Returns the innermost program directory around a file.
-    pub(crate) fn home(&self, file: &Path) -> Option<PathBuf> {
+    pub(crate) fn program_directory(&self, file: &Path) -> Option<PathBuf> {
         let directory = file.parent().filter(|_| !self.program_directories.is_empty())?;
         let find = || {
-            let real = paths::real(&directory.join("."));
+            let real = paths::canonical(&directory.join("."));
             real.ancestors().find(|&ancestor| self.program_directories.contains(ancestor)).map(Path::to_path_buf)
         };
-        let mut homes = self.homes.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut homes = self.program_directory_cache.lock().unwrap_or_else(PoisonError::into_inner);
         homes.entry(directory.as_os_str().to_owned()).or_insert_with(find).clone()
     }
 
@@ -92,8 +92,8 @@ impl ProgramLayout {
     /// Tools and tests often borrow files from the principal program, but it does not borrow from them. A program
     /// therefore shares its files with the programs that lie deeper in the tree.
     pub(crate) fn is_foreign(&self, file: &Path, user: &Path) -> bool {
-        let Some(file_home) = self.home(file) else { return false };
-        let Some(user_home) = self.home(user) else { return self.is_private_copy(file) };
+        let Some(file_home) = self.program_directory(file) else { return false };
+        let Some(user_home) = self.program_directory(user) else { return self.is_private_copy(file) };
         let is_shared = || {
             let has_name = |name: &&str| {
                 file_home.file_name().is_some_and(|directory_name| directory_name.eq_ignore_ascii_case(name))
@@ -108,8 +108,9 @@ impl ProgramLayout {
     /// Returns whether a file of one program has a template outside that program. Other programs then make their own
     /// version of the file.
     pub(super) fn is_private_copy(&self, file: &Path) -> bool {
-        self.templates_of(file)
-            .any(|template| self.home(file).is_some_and(|program_directory| !template.starts_with(program_directory)))
+        self.templates_of(file).any(|template| {
+            self.program_directory(file).is_some_and(|program_directory| !template.starts_with(program_directory))
+        })
     }
 
     /// Returns the templates that can be read in place of a file with this name, in path order.

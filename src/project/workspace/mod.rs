@@ -53,7 +53,7 @@ pub use digest::{digest, serialised_digest};
 pub use driver::{Driver, FileFailure, OtherFiles};
 pub use expansion::ExpansionCommand;
 pub use files::Files;
-pub use forms::{FileForms, FixedLineLength, SpecialFiles};
+pub use forms::{FixedLineLength, GlobOverrides, PerFileSettings};
 pub use header_search::HeaderSearch;
 pub(crate) use layout::ProgramLayout;
 pub use module_search::ModuleSearch;

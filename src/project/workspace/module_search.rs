@@ -10,11 +10,11 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use camfort_semantics::names::{self, ModuleSummary};
 use camfort_source::dependencies::record_file;
-use camfort_source::{BranchScope, Configuration, Prescanned, paths_of_included};
+use camfort_source::{BranchScope, Configuration, Prescanned, include_candidates};
 use memchr::memmem;
 use serde::{Deserialize, Serialize};
 
-use super::openings::{MODULE, Openings, holds_word};
+use super::openings::{MODULE, QuickScan, contains_word};
 use super::options::SourceOptions;
 use super::reading::{branch_model, first_prescan, parse_declarations, parse_declarations_in};
 
@@ -25,9 +25,9 @@ pub struct FileModules {
     /// the [merged](ModuleSummary::is_merged) summaries follow.
     pub modules: Vec<ModuleSummary>,
     /// The names of the modules that the file uses, according to a quick scan of its text and included files.
-    pub used: HashSet<String>,
+    pub used_modules: HashSet<String>,
     /// The files that the file includes directly or indirectly, according to a quick scan of its text.
-    pub included: HashSet<PathBuf>,
+    pub included_files: HashSet<PathBuf>,
 }
 
 /// A source file, with the directories in which its includes are looked for.
@@ -41,7 +41,7 @@ pub struct ModuleSearch<'o> {
     options: &'o SourceOptions,
     /// The result of the quick scan of each included file, by path. It is `None` if the file is unreadable or lies
     /// outside the permitted directories.
-    included: Mutex<HashMap<PathBuf, Option<Arc<Openings>>>>,
+    included: Mutex<HashMap<PathBuf, Option<Arc<QuickScan>>>>,
 }
 
 impl<'o> ModuleSearch<'o> {
@@ -51,25 +51,29 @@ impl<'o> ModuleSearch<'o> {
     }
 
     /// Returns the modules that a file defines and uses. An unreadable file has none.
-    pub fn look(&self, path: &Path) -> FileModules {
+    pub fn scan_file(&self, path: &Path) -> FileModules {
         let Ok(bytes) = self.options.files.read(path) else { return FileModules::default() };
-        let openings = Openings::from_text(&bytes);
+        let openings = QuickScan::from_text(&bytes);
         let may_export = self.may_export(path, &bytes, &openings);
         let modules = if may_export { self.summaries(path, &bytes, &openings) } else { Vec::new() };
         let mut used_modules = HashSet::new();
         used_modules.extend(modules.iter().flat_map(|module| &module.uses).map(|declared| declared.module.clone()));
         let mut included = HashSet::new();
-        self.note_used(&self.source(path), path, &openings, &mut used_modules, &mut included);
-        FileModules { modules, used: used_modules, included }
+        self.record_uses(&self.source(path), path, &openings, &mut used_modules, &mut included);
+        FileModules { modules, used_modules, included_files: included }
     }
 
     /// Returns a file's module summaries in the primary configuration, followed by the summaries merged over all
     /// configurations if these differ.
-    fn summaries(&self, path: &Path, bytes: &[u8], openings: &Openings) -> Vec<ModuleSummary> {
+    fn summaries(&self, path: &Path, bytes: &[u8], openings: &QuickScan) -> Vec<ModuleSummary> {
         let tree = parse_declarations(path, bytes, self.options);
         let mut summaries = names::summarise(&tree);
         // Other files know only the names of external functions, and headers do not change these.
-        let scope = if openings.function && !openings.module { BranchScope::Code } else { BranchScope::Declarations };
+        let scope = if openings.may_have_function && !openings.may_have_module {
+            BranchScope::Code
+        } else {
+            BranchScope::Declarations
+        };
         let mut variants = Vec::new();
         for configuration in self.further_configurations(path, bytes, &tree.source, scope) {
             let tree = parse_declarations_in(path, bytes, self.options, &configuration);
@@ -91,11 +95,11 @@ impl<'o> ModuleSearch<'o> {
         primary: &Prescanned,
         scope: BranchScope,
     ) -> Vec<Configuration> {
-        if self.options.max_configurations == 0 || primary.inactive.is_empty() {
+        if self.options.max_configurations == 0 || primary.inactive_spans.is_empty() {
             return Vec::new();
         }
         branch_model(path, bytes, primary.form, self.options)
-            .further_configurations(scope, self.options.max_configurations)
+            .additional_configurations(scope, self.options.max_configurations)
     }
 
     fn source<'s>(&self, path: &'s Path) -> IncludingSource<'s> {
@@ -104,40 +108,40 @@ impl<'o> ModuleSearch<'o> {
 
     /// Records the modules that a text uses and the files that it includes. `seen` holds the included files visited so
     /// far.
-    fn note_used(
+    fn record_uses(
         &self,
         source: &IncludingSource<'_>,
         path: &Path,
-        openings: &Openings,
+        openings: &QuickScan,
         used_modules: &mut HashSet<String>,
         seen: &mut HashSet<PathBuf>,
     ) {
-        used_modules.extend(openings.used.iter().cloned());
-        for name in openings.included.iter().flatten() {
-            if let Some((included, openings)) = self.openings_of_included(source, path, name)
+        used_modules.extend(openings.used_modules.iter().cloned());
+        for name in openings.included_names.iter().flatten() {
+            if let Some((included, openings)) = self.scan_included(source, path, name)
                 && seen.insert(included.clone())
             {
-                self.note_used(source, &included, &openings, used_modules, seen);
+                self.record_uses(source, &included, &openings, used_modules, seen);
             }
         }
     }
 
     /// Returns the file that is included under this name, with the result of scanning it.
-    fn openings_of_included(
+    fn scan_included(
         &self,
         source: &IncludingSource<'_>,
         including: &Path,
         name: &str,
-    ) -> Option<(PathBuf, Arc<Openings>)> {
+    ) -> Option<(PathBuf, Arc<QuickScan>)> {
         let cache = || self.included.lock().unwrap_or_else(PoisonError::into_inner);
         let in_project =
             std::iter::once(name).filter_map(|name| Some(self.options.headers.find(source.path, name)?.path));
-        paths_of_included(including, name, &source.include_path).chain(in_project).find_map(|path| {
+        include_candidates(including, name, &source.include_path).chain(in_project).find_map(|path| {
             record_file(&path);
             let cached_openings = cache().get(&path).cloned();
             let openings = cached_openings.unwrap_or_else(|| {
-                let bytes = self.options.files.read(&path).ok().filter(|_| self.options.roots.enclose(&path));
-                let openings = bytes.map(|bytes| Arc::new(Openings::from_text(&bytes)));
+                let bytes = self.options.files.read(&path).ok().filter(|_| self.options.roots.contains(&path));
+                let openings = bytes.map(|bytes| Arc::new(QuickScan::from_text(&bytes)));
                 cache().insert(path.clone(), openings.clone());
                 openings
             });
@@ -146,19 +150,20 @@ impl<'o> ModuleSearch<'o> {
     }
 
     /// Returns whether a file may define a module, a submodule or an external function.
-    fn may_export(&self, path: &Path, bytes: &[u8], openings: &Openings) -> bool {
+    fn may_export(&self, path: &Path, bytes: &[u8], openings: &QuickScan) -> bool {
         // The output of an expansion command is known only after running it.
-        self.options.forms.special_file(path).expansion.is_some()
-            || openings.module
-            || openings.function
+        self.options.per_file.overrides_for(path).expansion.is_some()
+            || openings.may_have_module
+            || openings.may_have_function
             || (openings.is_preprocessed && self.may_get_module(path, bytes, openings))
     }
 
     /// Returns whether a preprocessed file may get a module from an included file or a macro.
-    fn may_get_module(&self, path: &Path, bytes: &[u8], openings: &Openings) -> bool {
-        let defined = || self.options.defines.iter().any(|define| holds_word(define.as_bytes(), b"mod"));
-        let included = || self.may_include_it(&self.source(path), path, &openings.included, &mut HashSet::new());
-        if !(defined() || openings.pastes || included()) {
+    fn may_get_module(&self, path: &Path, bytes: &[u8], openings: &QuickScan) -> bool {
+        let defined = || self.options.defines.iter().any(|define| contains_word(define.as_bytes(), b"mod"));
+        let included =
+            || self.may_include_module(&self.source(path), path, &openings.included_names, &mut HashSet::new());
+        if !(defined() || openings.uses_token_pasting || included()) {
             return false;
         }
         let prescan = |configuration: &Configuration| first_prescan(path, bytes, self.options, configuration);
@@ -169,27 +174,31 @@ impl<'o> ModuleSearch<'o> {
     }
 
     /// Returns whether the included files may contain the word MODULE. `seen` holds the files visited so far.
-    fn may_include_it(
+    fn may_include_module(
         &self,
         source: &IncludingSource<'_>,
         path: &Path,
         included: &[Option<String>],
         seen: &mut HashSet<PathBuf>,
     ) -> bool {
-        included.iter().any(|name| name.as_ref().is_none_or(|name| self.may_bring_it(source, path, name, seen)))
+        included
+            .iter()
+            .any(|name| name.as_ref().is_none_or(|name| self.included_file_may_have_module(source, path, name, seen)))
     }
 
     /// Returns whether the file that is included under this name may contain the word MODULE.
-    fn may_bring_it(
+    fn included_file_may_have_module(
         &self,
         source: &IncludingSource<'_>,
         including: &Path,
         name: &str,
         seen: &mut HashSet<PathBuf>,
     ) -> bool {
-        self.openings_of_included(source, including, name).is_some_and(|(path, openings)| {
+        self.scan_included(source, including, name).is_some_and(|(path, openings)| {
             seen.insert(path.clone())
-                && (openings.module || openings.pastes || self.may_include_it(source, &path, &openings.included, seen))
+                && (openings.may_have_module
+                    || openings.uses_token_pasting
+                    || self.may_include_module(source, &path, &openings.included_names, seen))
         })
     }
 }
@@ -202,7 +211,7 @@ mod tests {
     use crate::workspace::Files;
 
     /// Returns whether the first of the given files, each a path with its text, may export something.
-    fn may_be_known(files: &'static [(&str, &str)], defines: &[&str]) -> bool {
+    fn may_export(files: &'static [(&str, &str)], defines: &[&str]) -> bool {
         let read = |path: &Path| match files.iter().find(|(file_name, _)| path == Path::new(file_name)) {
             Some((_, text)) => Ok(text.as_bytes().to_vec()),
             None => Err(io::Error::from(io::ErrorKind::NotFound)),
@@ -213,27 +222,27 @@ mod tests {
             ..SourceOptions::default()
         };
         let (path, text) = files[0];
-        ModuleSearch::new(&options).may_export(Path::new(path), text.as_bytes(), &Openings::from_text(text.as_bytes()))
+        ModuleSearch::new(&options).may_export(Path::new(path), text.as_bytes(), &QuickScan::from_text(text.as_bytes()))
     }
 
     #[test]
     fn the_word_may_come_from_wherever_the_preprocessor_takes_text() {
-        assert!(may_be_known(&[("a.f90", "Module m\nend")], &[]));
-        assert!(!may_be_known(&[("a.f90", "#include \"b.h\"\nend"), ("b.h", "#include \"a.f90\"\n")], &[]));
-        assert!(may_be_known(&[("a.f90", "#include \"b.h\"\nend"), ("b.h", "module m\n")], &[]));
+        assert!(may_export(&[("a.f90", "Module m\nend")], &[]));
+        assert!(!may_export(&[("a.f90", "#include \"b.h\"\nend"), ("b.h", "#include \"a.f90\"\n")], &[]));
+        assert!(may_export(&[("a.f90", "#include \"b.h\"\nend"), ("b.h", "module m\n")], &[]));
         let through_two =
             &[("d/a.F90", "# include <b.h>\n"), ("d/b.h", "  INCLUDE 'e/c.h'"), ("d/e/c.h", "MODULE m\n")];
-        assert!(may_be_known(through_two, &[]));
-        assert!(may_be_known(&[("a.F90", "#define F \"b.h\"\n#include F\n"), ("b.h", "module m\n")], &[]));
-        assert!(may_be_known(&[("a.F90", "#define J(a,b) a##b\nJ(mod,ule) m\n")], &[]));
-        assert!(may_be_known(&[("a.F90", "#if 1\nU m\n#endif\n")], &["U=module"]));
-        assert!(!may_be_known(&[("a.F90", "#if 1\nU m\n#endif\n")], &["U=model"]));
-        assert!(!may_be_known(&[("a.F90", "#include \"missing.h\"\nmod = 1\n")], &[]));
+        assert!(may_export(through_two, &[]));
+        assert!(may_export(&[("a.F90", "#define F \"b.h\"\n#include F\n"), ("b.h", "module m\n")], &[]));
+        assert!(may_export(&[("a.F90", "#define J(a,b) a##b\nJ(mod,ule) m\n")], &[]));
+        assert!(may_export(&[("a.F90", "#if 1\nU m\n#endif\n")], &["U=module"]));
+        assert!(!may_export(&[("a.F90", "#if 1\nU m\n#endif\n")], &["U=model"]));
+        assert!(!may_export(&[("a.F90", "#include \"missing.h\"\nmod = 1\n")], &[]));
     }
 
     #[test]
     fn files_that_include_each_other_end() {
         let cycle = &[("a.F", "#include \"b.h\"\n"), ("b.h", "#include \"c.h\"\n"), ("c.h", "#include \"b.h\"\n")];
-        assert!(!may_be_known(cycle, &[]));
+        assert!(!may_export(cycle, &[]));
     }
 }

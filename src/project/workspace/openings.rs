@@ -12,44 +12,44 @@ const USE: &[u8] = b"use";
 
 /// The kinds of statement that a file may contain, judging only by its directives and the first word of each statement.
 #[derive(Debug, Default)]
-pub(super) struct Openings {
+pub(super) struct QuickScan {
     /// Whether a statement may begin with MODULE or SUBMODULE.
-    pub module: bool,
+    pub may_have_module: bool,
     /// Whether a statement may be a FUNCTION statement.
-    pub function: bool,
+    pub may_have_function: bool,
     /// Whether the file has preprocessor directives.
     pub is_preprocessed: bool,
     /// The names in `#include` directives and INCLUDE lines. `None` if a macro provides the name.
-    pub included: Vec<Option<String>>,
+    pub included_names: Vec<Option<String>>,
     /// The lower-case names of the modules in USE statements and of the ancestors of submodules. Duplicates are kept.
-    pub used: Vec<String>,
+    pub used_modules: Vec<String>,
     /// Whether the file's macros use token pasting (`##`).
-    pub pastes: bool,
+    pub uses_token_pasting: bool,
 }
 
-impl Openings {
+impl QuickScan {
     /// Scans the contents of a file.
-    pub(super) fn from_text(text: &[u8]) -> Openings {
-        let mut openings = Openings::default();
+    pub(super) fn from_text(text: &[u8]) -> QuickScan {
+        let mut openings = QuickScan::default();
         let text = text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(text);
         let mut semicolons = memchr::memchr_iter(b';', text).peekable();
         let mut rest = text;
         while !rest.is_empty() {
             let length = memchr::memchr2(b'\n', b'\r', rest).unwrap_or(rest.len());
             let line = &rest[..length];
-            openings.note(line);
+            openings.record_statement(line);
             let end = text.len() - rest.len() + length;
             while let Some(semicolon) = semicolons.next_if(|&offset| offset < end) {
-                openings.note(&text[semicolon + 1..end]);
+                openings.record_statement(&text[semicolon + 1..end]);
             }
             rest = rest.get(length + 1..).unwrap_or_default();
         }
-        openings.pastes = openings.is_preprocessed && pastes(text);
+        openings.uses_token_pasting = openings.is_preprocessed && uses_token_pasting(text);
         openings
     }
 
     /// Records the kinds of statement that may begin at the start of `text`, possibly after a label.
-    fn note(&mut self, text: &[u8]) {
+    fn record_statement(&mut self, text: &[u8]) {
         if let [] | [b'*' | b'!', ..] = text {
             return;
         }
@@ -60,27 +60,27 @@ impl Openings {
         match first {
             b'#' => {
                 self.is_preprocessed = true;
-                self.module |= holds_word(text, MODULE);
-                self.include(text[1..].trim_ascii_start(), true);
+                self.may_have_module |= contains_word(text, MODULE);
+                self.record_include(text[1..].trim_ascii_start(), true);
             }
             // A continuation line, after the type of a function.
-            b'&' | b'$' | b'+' => self.function |= holds_word(text, FUNCTION),
-            b'i' if begins_with(text, INCLUDE) => self.include(text, false),
-            b'u' if begins_with(text, USE) => self.used.extend(used_module(&text[USE.len()..])),
-            _ if prefixes(first).iter().any(|word| begins_with(text, word)) => {
+            b'&' | b'$' | b'+' => self.may_have_function |= contains_word(text, FUNCTION),
+            b'i' if begins_with(text, INCLUDE) => self.record_include(text, false),
+            b'u' if begins_with(text, USE) => self.used_modules.extend(used_module(&text[USE.len()..])),
+            _ if function_prefixes(first).iter().any(|word| begins_with(text, word)) => {
                 let is_submodule = begins_with(text, SUBMODULE);
-                self.module |= is_submodule || begins_with(text, MODULE);
+                self.may_have_module |= is_submodule || begins_with(text, MODULE);
                 if is_submodule && let Some(ancestor) = text[SUBMODULE.len()..].trim_ascii_start().strip_prefix(b"(") {
-                    self.used.extend(name_at(ancestor));
+                    self.used_modules.extend(leading_name(ancestor));
                 }
-                self.function |= holds_word(text, FUNCTION);
+                self.may_have_function |= contains_word(text, FUNCTION);
             }
             _ => {}
         }
     }
 
     /// Records an included file, if `text` names one.
-    fn include(&mut self, text: &[u8], by_directive: bool) {
+    fn record_include(&mut self, text: &[u8], by_directive: bool) {
         if !begins_with(text, INCLUDE) {
             return;
         }
@@ -88,18 +88,18 @@ impl Openings {
         let close = match text.first() {
             Some(&quote @ (b'"' | b'\'')) => quote,
             Some(b'<') => b'>',
-            _ if by_directive => return self.included.push(None),
+            _ if by_directive => return self.included_names.push(None),
             _ => return,
         };
         if let Some(length) = memchr::memchr(close, &text[1..]) {
-            self.included.push(Some(String::from_utf8_lossy(&text[1..=length]).trim().to_owned()));
+            self.included_names.push(Some(String::from_utf8_lossy(&text[1..=length]).trim().to_owned()));
         }
     }
 }
 
 /// Returns the words with this first letter that can begin a FUNCTION statement (R1530): prefixes (R1527) and types
 /// (R703), including extensions. SUBMODULE is listed too.
-fn prefixes(first: u8) -> &'static [&'static [u8]] {
+fn function_prefixes(first: u8) -> &'static [&'static [u8]] {
     match first {
         b'a' => &[b"attributes"],
         b'b' => &[b"byte"],
@@ -124,14 +124,14 @@ fn used_module(text: &[u8]) -> Option<String> {
     match text.first()? {
         byte if is_name_byte(*byte) => None,
         _ => match text.trim_ascii_start() {
-            nature @ [b',' | b':', ..] => name_at(&nature[memmem::find(nature, b"::")? + 2..]),
-            name => name_at(name),
+            nature @ [b',' | b':', ..] => leading_name(&nature[memmem::find(nature, b"::")? + 2..]),
+            name => leading_name(name),
         },
     }
 }
 
 /// Returns the name at the start of a text, in lower case.
-fn name_at(text: &[u8]) -> Option<String> {
+fn leading_name(text: &[u8]) -> Option<String> {
     let text = text.trim_ascii_start();
     let length = text.iter().position(|&byte| !is_name_byte(byte)).unwrap_or(text.len());
     let name = text[..length].to_ascii_lowercase();
@@ -143,13 +143,13 @@ fn begins_with(text: &[u8], word: &[u8]) -> bool {
 }
 
 /// Returns whether a text contains a lower-case word, ignoring case.
-pub(super) fn holds_word(text: &[u8], word: &[u8]) -> bool {
+pub(super) fn contains_word(text: &[u8], word: &[u8]) -> bool {
     let first = word[0];
     memchr::memchr2_iter(first, first.to_ascii_uppercase(), text).any(|offset| begins_with(&text[offset..], word))
 }
 
 /// Returns whether the macros in `text` use token pasting.
-fn pastes(text: &[u8]) -> bool {
+fn uses_token_pasting(text: &[u8]) -> bool {
     memmem::find(text, b"##").is_some() || memmem::find(text, b"/**/").is_some()
 }
 
@@ -166,10 +166,10 @@ mod tests {
             "\u{feff}pure elemental function f(x)",
             "x=1\r\tType(t) Function f(x)",
         ] {
-            assert!(Openings::from_text(text.as_bytes()).function, "{text}");
+            assert!(QuickScan::from_text(text.as_bytes()).may_have_function, "{text}");
         }
         for text in ["! a function", "c function", "      call function(x)", "end function", "      x = function"] {
-            assert!(!Openings::from_text(text.as_bytes()).function, "{text}");
+            assert!(!QuickScan::from_text(text.as_bytes()).may_have_function, "{text}");
         }
     }
 
@@ -185,10 +185,10 @@ mod tests {
             "submodule (tools) more",
             "SUBMODULE(tools:more) most",
         ] {
-            assert_eq!(Openings::from_text(text.as_bytes()).used, ["tools"], "{text}");
+            assert_eq!(QuickScan::from_text(text.as_bytes()).used_modules, ["tools"], "{text}");
         }
         for text in ["! use tools", "c use tools", "users = tools", "use = 1", "call use(tools)"] {
-            assert!(Openings::from_text(text.as_bytes()).used.is_empty(), "{text}");
+            assert!(QuickScan::from_text(text.as_bytes()).used_modules.is_empty(), "{text}");
         }
     }
 }

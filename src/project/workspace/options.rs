@@ -8,7 +8,7 @@ use camfort_source::prescan::FormChoice;
 
 use super::build_description::BuildDescription;
 use super::files::Files;
-use super::forms::{FileForms, FixedLineLength};
+use super::forms::{FixedLineLength, PerFileSettings};
 use super::header_search::HeaderSearch;
 use super::roots::SourceRoots;
 
@@ -23,7 +23,7 @@ pub struct SourceOptions {
     /// The number of significant columns of a fixed-form line.
     pub fixed_line_length: FixedLineLength,
     /// The per-file overrides.
-    pub forms: FileForms,
+    pub per_file: PerFileSettings,
     /// The directories that INCLUDE and `#include` search, after the directory of the including file.
     pub include_directories: Vec<PathBuf>,
     /// Preprocessor macros that are defined before a file is read, as `NAME` or `NAME=VALUE`.
@@ -52,7 +52,7 @@ impl Default for SourceOptions {
         SourceOptions {
             form: FormChoice::default(),
             fixed_line_length: FixedLineLength::default(),
-            forms: FileForms::default(),
+            per_file: PerFileSettings::default(),
             include_directories: Vec::new(),
             defines: Vec::new(),
             undefines: Vec::new(),
@@ -72,8 +72,9 @@ impl SourceOptions {
         let mut directories = self.include_directories.clone();
         if let Some(build) = self.build.options(source) {
             let working_directory = std::env::current_dir().unwrap_or_default();
-            directories
-                .extend(build.include_directories.iter().map(|directory| paths::below(&working_directory, directory)));
+            directories.extend(
+                build.include_directories.iter().map(|directory| paths::strip_root(&working_directory, directory)),
+            );
         }
         directories
     }

@@ -24,14 +24,14 @@ pub(super) struct SccId(usize);
 /// The position of a file in the dependency graph.
 #[derive(Debug)]
 pub(super) struct GraphPosition {
-    pub cycle: SccId,
+    pub component: SccId,
     /// The file's dependencies within its cycle, except those over feedback edges.
-    pub earlier: Vec<PathBuf>,
+    pub earlier_dependencies: Vec<PathBuf>,
 }
 
 /// The part of the graph that has been explored.
 #[derive(Debug, Default)]
-pub(super) struct Order {
+pub(super) struct DependencyOrder {
     dependencies: OnceMap<PathBuf, Arc<[PathBuf]>>,
     /// The files whose strongly connected components are complete.
     positions: Mutex<HashMap<PathBuf, Arc<GraphPosition>>>,
@@ -41,7 +41,7 @@ pub(super) struct Order {
 #[derive(Default)]
 struct SearchPath {
     /// The index of each file in `open`.
-    numbers: HashMap<PathBuf, usize>,
+    index_by_file: HashMap<PathBuf, usize>,
     /// The files whose component is not complete, in the order of discovery, with their dependencies.
     open: Vec<(PathBuf, Arc<[PathBuf]>)>,
 }
@@ -49,13 +49,13 @@ struct SearchPath {
 /// The parameters of a depth-first search of the dependency graph.
 struct Exploration<'e> {
     project: &'e Project,
-    asks: FileDependencies<'e>,
+    dependencies: FileDependencies<'e>,
     /// The callback for each file that is not in a dependency cycle. It is called after all dependencies of the file
     /// have been visited.
-    alone: &'e dyn Fn(&FileView<'_>),
+    on_acyclic_file: &'e dyn Fn(&FileView<'_>),
 }
 
-impl Order {
+impl DependencyOrder {
     /// Returns the position of a file, if the search has completed its strongly connected component.
     pub(super) fn position(&self, file: &Path) -> Option<Arc<GraphPosition>> {
         self.positions.lock().unwrap_or_else(PoisonError::into_inner).get(file).cloned()
@@ -73,7 +73,7 @@ impl Order {
         on_acyclic_file: &dyn Fn(&FileView<'_>),
     ) {
         self.visit(
-            &Exploration { project, asks: dependencies_of, alone: on_acyclic_file },
+            &Exploration { project, dependencies: dependencies_of, on_acyclic_file },
             file,
             view,
             &mut SearchPath::default(),
@@ -89,17 +89,17 @@ impl Order {
         view: Option<&FileView<'_>>,
         search_path: &mut SearchPath,
     ) -> Option<usize> {
-        if let Some(&number) = search_path.numbers.get(file) {
+        if let Some(&number) = search_path.index_by_file.get(file) {
             return Some(number);
         }
         if self.position(file).is_some() {
             return None;
         }
         let number = search_path.open.len();
-        search_path.numbers.insert(file.to_path_buf(), number);
+        search_path.index_by_file.insert(file.to_path_buf(), number);
         let read = if view.is_none() { exploration.project.read(file).ok() } else { None };
         let view = view.or(read.as_ref());
-        let find = || view.map(exploration.asks).unwrap_or_default().into();
+        let find = || view.map(exploration.dependencies).unwrap_or_default().into();
         let dependencies = self.dependencies.get_or_init(file.to_path_buf(), find);
         search_path.open.push((file.to_path_buf(), Arc::clone(&dependencies)));
         let mut low_link = number;
@@ -112,25 +112,27 @@ impl Order {
             return Some(low_link);
         }
         let closed = search_path.open.split_off(number);
-        search_path.numbers.retain(|_, open| *open < number);
+        search_path.index_by_file.retain(|_, open| *open < number);
         let is_alone = closed.len() == 1;
-        if self.close(closed)
+        if self.complete_component(closed)
             && let Some(view) = view.filter(|_| is_alone)
         {
-            (exploration.alone)(view);
+            (exploration.on_acyclic_file)(view);
         }
         None
     }
 
     /// Records `files` as a complete strongly connected component. Returns `false` if another thread has done so.
-    fn close(&self, mut files: Vec<(PathBuf, Arc<[PathBuf]>)>) -> bool {
+    fn complete_component(&self, mut files: Vec<(PathBuf, Arc<[PathBuf]>)>) -> bool {
         // The feedback edges must not depend on the file at which the search began.
         files.sort();
         let earlier = without_feedback_edges(&files);
         let mut positions = self.positions.lock().unwrap_or_else(PoisonError::into_inner);
         let cycle = SccId(positions.len());
         for ((file, _), earlier) in files.into_iter().zip(earlier) {
-            positions.entry(file).or_insert_with(|| Arc::new(GraphPosition { cycle, earlier }));
+            positions
+                .entry(file)
+                .or_insert_with(|| Arc::new(GraphPosition { component: cycle, earlier_dependencies: earlier }));
         }
         positions.len() > cycle.0
     }

@@ -29,7 +29,7 @@ impl FileOutline {
     pub(super) fn texts(&self, view: &FileView<'_>) -> SourceTexts {
         let mut texts = SourceTexts::new(view.path(), view.bytes().to_vec());
         for path in &self.included {
-            let earlier = texts.of_path(path).map(|text| text.bytes.clone());
+            let earlier = texts.find_by_path(path).map(|text| text.bytes.clone());
             texts.add(path, earlier.or_else(|| view.project().options().files.read(path).ok()).unwrap_or_default());
         }
         texts

@@ -52,7 +52,7 @@ impl ProcedureTexts {
     }
 
     /// Returns the hash of a unit.
-    pub fn of_unit(&self, unit: UnitId) -> u128 {
+    pub fn unit_digest(&self, unit: UnitId) -> u128 {
         self.by_unit[unit.index()]
     }
 

@@ -8,7 +8,7 @@ use camfort_diagnostics::paths;
 use walkdir::WalkDir;
 
 use super::discovery::{self, Exclusions};
-use super::revision::{self, MAX_INCLUDE, Revision};
+use super::revision::{self, MAX_INCLUDE_BYTES, Revision};
 use super::{SourceOptions, files};
 
 /// A file of a program.
@@ -35,10 +35,10 @@ pub struct Program {
 
 impl Program {
     /// Creates a program whose files are named relative to a directory.
-    fn below(files: Vec<PathBuf>, options: &SourceOptions, directory: &Path) -> Self {
+    fn relative_to_directory(files: Vec<PathBuf>, options: &SourceOptions, directory: &Path) -> Self {
         let real = directory.canonicalize().unwrap_or_else(|_| directory.to_path_buf());
         let name = |path: &Path| {
-            let resolved = path.canonicalize().unwrap_or_else(|_| paths::resolved(path));
+            let resolved = path.canonicalize().unwrap_or_else(|_| paths::normalised(path));
             paths::text(resolved.strip_prefix(&real).unwrap_or(path))
         };
         let files = files.into_iter().map(|path| SourceFile { name: name(&path), path }).collect();
@@ -53,7 +53,7 @@ impl Program {
     /// Returns whether a file of this program is unchanged in the other version, where its contents are `bytes`.
     pub fn is_same_file(&self, file: &SourceFile, bytes: &[u8]) -> bool {
         match &self.revision {
-            Some(revision) => !revision.different.contains_key(&file.path),
+            Some(revision) => !revision.different_files.contains_key(&file.path),
             None => self.options.files.read(&file.path).is_ok_and(|own_bytes| own_bytes == bytes),
         }
     }
@@ -65,7 +65,7 @@ impl Program {
         let is_not_fortran = |path: &Path| !discovery::is_fortran(path);
         if let Some(revision) = &self.revision {
             return revision
-                .different
+                .different_files
                 .keys()
                 .filter(|path| is_not_fortran(path))
                 .filter_map(|path| stem(path))
@@ -75,8 +75,9 @@ impl Program {
             let mut files: HashMap<PathBuf, PathBuf> = HashMap::new();
             for root in &program.roots {
                 for entry in WalkDir::new(root).into_iter().filter_map(Result::ok) {
-                    let is_small =
-                        entry.metadata().is_ok_and(|metadata| metadata.is_file() && metadata.len() <= MAX_INCLUDE);
+                    let is_small = entry
+                        .metadata()
+                        .is_ok_and(|metadata| metadata.is_file() && metadata.len() <= MAX_INCLUDE_BYTES);
                     if is_small && is_not_fortran(entry.path()) {
                         let below = entry.path().strip_prefix(root).unwrap_or(entry.path()).to_path_buf();
                         files.insert(below, entry.into_path());
@@ -100,9 +101,9 @@ impl Program {
 #[derive(Debug)]
 pub struct Versions {
     /// The old version.
-    pub before: Program,
+    pub old: Program,
     /// The new version.
-    pub now: Program,
+    pub new: Program,
 }
 
 /// Pairs the program at these paths with its version in another directory. Each path is looked up below that directory.
@@ -111,7 +112,7 @@ pub struct Versions {
 /// # Errors
 ///
 /// When none of the paths exists in that directory, or no file is found.
-pub fn with_directory(
+pub fn versions_from_directory(
     base: &Path,
     named_paths: &[PathBuf],
     options: &SourceOptions,
@@ -157,10 +158,7 @@ pub fn with_directory(
         }
     }
     let program = |files, options, roots| Program { files, options, revision: None, roots };
-    Ok(Versions {
-        before: program(programs.0, base_options, roots.0),
-        now: program(programs.1, options.clone(), roots.1),
-    })
+    Ok(Versions { old: program(programs.0, base_options, roots.0), new: program(programs.1, options.clone(), roots.1) })
 }
 
 /// Pairs the files that were found at these paths with their version in a revision of the repository that contains the
@@ -169,7 +167,7 @@ pub fn with_directory(
 /// # Errors
 ///
 /// When there is no such revision.
-pub fn with_revision(
+pub fn versions_from_revision(
     name: &str,
     named_paths: &[PathBuf],
     files: Vec<PathBuf>,
@@ -177,12 +175,12 @@ pub fn with_revision(
     exclusions: &Exclusions,
 ) -> anyhow::Result<Versions> {
     let revision = revision::read(name, named_paths.first().map_or(Path::new("."), PathBuf::as_path))?;
-    let current_program = Program::below(files, options, &revision.root);
-    Ok(Versions { before: of_revision(revision, named_paths, options, exclusions), now: current_program })
+    let current_program = Program::relative_to_directory(files, options, &revision.root);
+    Ok(Versions { old: revision_program(revision, named_paths, options, exclusions), new: current_program })
 }
 
 /// Creates the program of a revision. Unchanged files are read from the work tree.
-fn of_revision(
+fn revision_program(
     revision: Revision,
     named_paths: &[PathBuf],
     options: &SourceOptions,

@@ -36,9 +36,9 @@ pub struct Project {
     /// The files of the modules whose declarations depend on the configuration.
     varying_files: FxHashSet<PathBuf>,
     /// The macros on which `varying_files` depend, computed on first use.
-    module_switches: TracedCell<FxHashSet<String>>,
+    module_macros: TracedCell<FxHashSet<String>>,
     /// The macros on which each file depends, computed on first use.
-    switches: PerFile<Switches>,
+    tested_macros: PerFile<TestedMacros>,
     paths: Vec<PathBuf>,
     /// Further files of the same program. They contribute facts, but a run does not report on them.
     other_paths: Vec<PathBuf>,
@@ -61,16 +61,16 @@ impl Project {
         let mut modules = Vec::new();
         let mut inclusions = Vec::new();
         for path in paths {
-            let file_modules = search.look(path);
+            let file_modules = search.scan_file(path);
             modules.extend(file_modules.modules);
-            inclusions.push((path.clone(), file_modules.included));
+            inclusions.push((path.clone(), file_modules.included_files));
         }
         Project::new(paths, modules, options).with_inclusions(inclusions)
     }
 
     /// Creates the project of these files from the modules that a [`ModuleSearch`] found, in file order.
     pub fn new(paths: &[PathBuf], modules: Vec<ModuleSummary>, mut options: SourceOptions) -> Project {
-        options.files = options.files.remembering_what_is_missing();
+        options.files = options.files.with_missing_file_cache();
         let (merged, primary): (Vec<_>, Vec<_>) = modules.into_iter().partition(|module| module.is_merged);
         // The files of one directory belong to the same programs, so a small run need not look at the whole tree.
         let mut directories = primary.iter().map(|module| &module.file).chain(paths).map(|file| file.parent());
@@ -86,8 +86,8 @@ impl Project {
             index: index(primary),
             targets,
             varying_files: merged_files,
-            module_switches: TracedCell::default(),
-            switches: PerFile::default(),
+            module_macros: TracedCell::default(),
+            tested_macros: PerFile::default(),
             options,
             paths: paths.to_vec(),
             other_paths: Vec::new(),
@@ -109,7 +109,7 @@ impl Project {
 
     /// Adds the files that belong to the same program but on which a run does not report.
     #[must_use]
-    pub(super) fn with_rest(self, other_paths: Vec<PathBuf>) -> Project {
+    pub(super) fn with_other_paths(self, other_paths: Vec<PathBuf>) -> Project {
         Project { other_paths, ..self }
     }
 
@@ -138,7 +138,7 @@ impl Project {
 
     /// Keeps only the included files that `is_own` accepts as part of the project.
     #[must_use]
-    pub fn owning(mut self, is_own: impl Fn(&Path) -> bool) -> Project {
+    pub fn retain_included(mut self, is_own: impl Fn(&Path) -> bool) -> Project {
         let mut cache: HashMap<PathBuf, bool> = HashMap::new();
         for (_, included) in &mut self.inclusions {
             included.retain(|path| *cache.entry(path.clone()).or_insert_with(|| is_own(path)));
@@ -207,10 +207,10 @@ impl Project {
         // The file may use any module, directly or through others.
         let collect_module_switches = || {
             varying_files_key().record();
-            self.varying_files.iter().flat_map(|file| self.switches(file).0.clone()).collect()
+            self.varying_files.iter().flat_map(|file| self.tested_macros(file).0.clone()).collect()
         };
         let (own_switches, module_switches) =
-            (self.switches(file), self.module_switches.get_or_init(collect_module_switches));
+            (self.tested_macros(file), self.module_macros.get_or_init(collect_module_switches));
         configuration
             .overrides
             .iter()
@@ -218,17 +218,17 @@ impl Project {
     }
 
     /// Returns the macros that are tested by the preprocessor conditionals in a file and in its included files.
-    fn switches(&self, file: &Path) -> Arc<Switches> {
+    fn tested_macros(&self, file: &Path) -> Arc<TestedMacros> {
         let find = |file: &Path| {
             let view = self.view(file, self.options.files.read(file).ok()?);
             let model = || reading::branch_model(file, view.bytes(), guess_form(file, view.bytes()), &self.options);
-            Some(view.cached(&|| Switches(model().switches())))
+            Some(view.cached(&|| TestedMacros(model().controlling_macros())))
         };
-        self.switches.get(file, find).unwrap_or_default()
+        self.tested_macros.get_or_compute(file, find).unwrap_or_default()
     }
 
     /// Returns whether a file belongs to the project.
-    pub fn is_given(&self, path: &Path) -> bool {
+    pub fn contains_file(&self, path: &Path) -> bool {
         files_key().record();
         let real = |path: &Path| path.canonicalize().ok();
         let real_paths = || self.paths.iter().filter_map(|path| real(path)).collect();
@@ -294,7 +294,7 @@ impl BuildTargets for ModuleTargets {
 
 /// The macros that the conditionals of a file test.
 #[derive(Debug, Default, Serialize, Deserialize)]
-struct Switches(FxHashSet<String>);
+struct TestedMacros(FxHashSet<String>);
 
 fn files_key() -> FactKey {
     FactKey::new(FactKind::Files, "named and included")

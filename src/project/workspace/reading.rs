@@ -8,15 +8,16 @@ use std::path::Path;
 use std::sync::Arc;
 
 use camfort_source::form::{
-    form_of_extension, has_statement_in_column_six, is_written_for_both_forms, may_be_in, needs_free_continuation,
+    form_compatibility, form_of_extension, has_statement_in_column_six, is_written_for_both_forms,
+    needs_free_continuation,
 };
 use camfort_source::prescan::{FormChoice, PrescanOptions, prescan};
 use camfort_source::{BranchModel, Configuration, Prescanned, SourceForm, SourceNote, Span};
 use camfort_syntax::{ConstructKind, StatementKind, Tree, nesting};
 
 use super::build_description::macro_name;
-use super::expansion::{ExpandedText, not_expanded};
-use super::forms::{FixedLineLength, SpecialFile};
+use super::expansion::{ExpandedText, failure_note};
+use super::forms::{FileOverrides, FixedLineLength};
 use super::options::SourceOptions;
 use super::syntax_faults::fails_only_by_design;
 
@@ -61,7 +62,7 @@ pub(super) fn parse_declarations_in(
     let file = PendingFile::new(path, bytes, options, configuration);
     let source = file.first_prescan();
     let may_be_wide = source.form == SourceForm::Fixed && has_long_lines(file.text());
-    if may_be_wide && file.length == FixedLineLength::Auto {
+    if may_be_wide && file.line_length == FixedLineLength::Auto {
         return file.parse_from(source);
     }
     let tree = nesting::parse_declarations(source);
@@ -106,19 +107,19 @@ struct PendingFile<'f> {
     bytes: &'f [u8],
     options: &'f SourceOptions,
     configuration: &'f Configuration,
-    special: SpecialFile<'f>,
+    overrides: FileOverrides<'f>,
     /// The macros that the build defines.
     build_defines: &'f [String],
     /// The result of the user's preprocessor command, if one applies to the file.
     expansion: Option<Result<ExpandedText, String>>,
     /// The requested form and line length.
     form: FormChoice,
-    length: FixedLineLength,
+    line_length: FixedLineLength,
 }
 
 impl<'f> PendingFile<'f> {
     fn new(path: &'f Path, bytes: &'f [u8], options: &'f SourceOptions, configuration: &'f Configuration) -> Self {
-        let special_file = options.forms.special_file(path);
+        let special_file = options.per_file.overrides_for(path);
         let expansion = special_file.expansion.map(|command| command.expand(path, bytes));
         let build = options.build.options(path);
         let chosen_form = Some(options.form).filter(|&form| form != FormChoice::Auto);
@@ -132,11 +133,11 @@ impl<'f> PendingFile<'f> {
             bytes,
             options,
             configuration,
-            special: special_file,
+            overrides: special_file,
             build_defines,
             expansion,
             form,
-            length,
+            line_length: length,
         }
     }
 
@@ -151,7 +152,7 @@ impl<'f> PendingFile<'f> {
 
     /// Returns the source form and line length that are tried first.
     fn first_layout(&self) -> LineLayout {
-        let columns = match self.length {
+        let columns = match self.line_length {
             FixedLineLength::Auto => Some(STANDARD_COLUMNS),
             FixedLineLength::Columns(columns) => Some(columns),
             FixedLineLength::Unlimited => None,
@@ -167,7 +168,7 @@ impl<'f> PendingFile<'f> {
         let SourceOptions { defines, undefines, files, roots, headers, .. } = self.options;
         // If a macro is defined several times, the last definition applies.
         let defines = self.build_defines.iter().chain(defines).map(String::as_str);
-        let defines = defines.chain(self.special.defines.iter().copied());
+        let defines = defines.chain(self.overrides.defines.iter().copied());
         let defines = defines.filter(|define| !undefines.iter().any(|name| name == macro_name(define)));
         let (headers, source) = (headers.clone(), self.path.to_path_buf());
         PrescanOptions {
@@ -175,9 +176,9 @@ impl<'f> PendingFile<'f> {
             fixed_line_length: layout.columns,
             include_directories: self.options.include_path(self.path),
             defines: defines.map(str::to_owned).collect(),
-            types: self.special.types.iter().map(|&name| name.to_owned()).collect(),
-            read: files.function(),
-            may_include: roots.function(),
+            type_macros: self.overrides.type_macros.iter().map(|&name| name.to_owned()).collect(),
+            read_file: files.read_function(),
+            may_include: roots.to_predicate(),
             find_header: Arc::new(move |name: &str| headers.find(&source, name)),
             configuration: self.configuration.clone(),
         }
@@ -186,9 +187,9 @@ impl<'f> PendingFile<'f> {
     fn prescan(&self, layout: LineLayout) -> Prescanned {
         let mut source = prescan(self.path, self.text().to_vec(), &self.prescan_options(layout));
         match &self.expansion {
-            Some(Ok(expansion)) => expansion.in_file(source),
+            Some(Ok(expansion)) => expansion.map_to_original(source),
             Some(Err(reason)) => {
-                source.notes.push(not_expanded(reason.clone()));
+                source.notes.push(failure_note(reason.clone()));
                 source
             }
             None => source,
@@ -213,18 +214,18 @@ impl<'f> PendingFile<'f> {
             && tree.source.texts.all().iter().any(|text| has_marks(&text.bytes));
         let layout = is_needed.then_some(LineLayout { form: FormChoice::Free, ..self.first_layout() })?;
         let free = self.parse(self.prescan(layout));
-        let faults = |tree: &Tree| failures(tree) + tree.unbalanced.len();
-        let is_better = faults(&free) < faults(tree) && failures(&free) <= failures(tree);
-        is_better.then(|| with_note(free, self.path, layout))
+        let faults = |tree: &Tree| failure_count(tree) + tree.nesting_errors.len();
+        let is_better = faults(&free) < faults(tree) && failure_count(&free) <= failure_count(tree);
+        is_better.then(|| with_layout_notes(free, self.path, layout))
     }
 
     /// Parses a file that was prescanned with the first guess at its source form and line length. Tries other guesses
     /// if necessary.
     fn parse_from(&self, source: Prescanned) -> Tree {
         let tree = self.parse(source);
-        let failed = failures(&tree);
-        let is_parsed = failed == tree.not_understood().count() && fails_only_by_design(&tree);
-        if is_parsed && tree.unbalanced.is_empty() {
+        let failed = failure_count(&tree);
+        let is_parsed = failed == tree.unparsed_statements().count() && fails_only_by_design(&tree);
+        if is_parsed && tree.nesting_errors.is_empty() {
             return tree;
         }
         let text = self.text();
@@ -234,14 +235,14 @@ impl<'f> PendingFile<'f> {
         if is_parsed {
             return tree;
         }
-        let best_alternative = alternatives(text, &tree, self.form, self.length)
+        let best_alternative = alternative_layouts(text, &tree, self.form, self.line_length)
             .into_iter()
             .map(|layout| (self.parse(self.prescan(layout)), layout))
             // The other form must be clearly better, because a misread file rarely has only one bad statement.
-            .filter(|(alternative, _)| failures(alternative) * 4 < failed && may_replace(text, alternative, &tree))
-            .min_by_key(|(alternative, _)| failures(alternative));
+            .filter(|(alternative, _)| failure_count(alternative) * 4 < failed && may_replace(text, alternative, &tree))
+            .min_by_key(|(alternative, _)| failure_count(alternative));
         match best_alternative {
-            Some((alternative, layout)) => with_note(alternative, self.path, layout),
+            Some((alternative, layout)) => with_layout_notes(alternative, self.path, layout),
             None => tree,
         }
     }
@@ -249,7 +250,7 @@ impl<'f> PendingFile<'f> {
 
 /// Adds notes to a tree if the source form or line length in `layout` differs from the one that the file's name
 /// suggests.
-fn with_note(mut tree: Tree, path: &Path, layout: LineLayout) -> Tree {
+fn with_layout_notes(mut tree: Tree, path: &Path, layout: LineLayout) -> Tree {
     let used_form = tree.source.form;
     let notes = &mut tree.source.notes;
     notes.retain(|(_, note)| !matches!(note, SourceNote::FormGuessed { .. }));
@@ -264,7 +265,7 @@ fn with_note(mut tree: Tree, path: &Path, layout: LineLayout) -> Tree {
 
 /// The minimum number of unparsed statements that justifies switching to the other source form when no line clearly
 /// belongs to that form. One typing error is not enough evidence.
-const FAILURES_WITHOUT_EVIDENCE: usize = 3;
+const MIN_FAILURES_WITHOUT_EVIDENCE: usize = 3;
 
 /// Returns whether `alternative`, a parse of the file with another source form or line length, may replace `tree`. If the
 /// source form changes, the lines must be valid in the new form, no loop or END may be lost, and no text after column
@@ -275,10 +276,10 @@ fn may_replace(bytes: &[u8], alternative: &Tree, tree: &Tree) -> bool {
         return true;
     }
     let loops = |tree: &Tree| tree.constructs.iter().filter(|construct| construct.kind == ConstructKind::Do).count();
-    let (allowed, is_required) = may_be_in(form, bytes);
+    let (allowed, is_required) = form_compatibility(form, bytes);
     // A complete parse is evidence for free form, but not for fixed form, which ignores blanks and so accepts typing
     // errors.
-    let is_complete = form == SourceForm::Free && failures(alternative) == 0;
+    let is_complete = form == SourceForm::Free && failure_count(alternative) == 0;
     let is_required = is_required || is_complete && has_statement_in_column_six(bytes);
     // Without its blanks, almost anything looks like the use of an undefined macro, so that is not evidence.
     let macros = |tree: &Tree| {
@@ -286,10 +287,10 @@ fn may_replace(bytes: &[u8], alternative: &Tree, tree: &Tree) -> bool {
     };
     let guessed = macros(alternative).saturating_sub(macros(tree));
     allowed
-        && (is_required || is_complete || failures(tree) >= FAILURES_WITHOUT_EVIDENCE + guessed)
+        && (is_required || is_complete || failure_count(tree) >= MIN_FAILURES_WITHOUT_EVIDENCE + guessed)
         && (is_required || form == SourceForm::Fixed || !has_long_lines(bytes))
         && loops(alternative) >= loops(tree)
-        && alternative.unbalanced.len() <= tree.unbalanced.len()
+        && alternative.nesting_errors.len() <= tree.nesting_errors.len()
 }
 
 /// Returns whether a line other than a plain fixed-form comment exceeds 72 columns. A tab in the label field advances
@@ -312,7 +313,7 @@ fn has_long_lines(bytes: &[u8]) -> bool {
 }
 
 /// Returns the other combinations of source form and line length in which a file could be read.
-fn alternatives(bytes: &[u8], tree: &Tree, form: FormChoice, length: FixedLineLength) -> Vec<LineLayout> {
+fn alternative_layouts(bytes: &[u8], tree: &Tree, form: FormChoice, length: FixedLineLength) -> Vec<LineLayout> {
     let is_fixed = tree.source.form == SourceForm::Fixed;
     let may_be_wide = length == FixedLineLength::Auto && has_long_lines(bytes);
     let wide = LineLayout { form: FormChoice::Fixed, columns: Some(EXTENDED_COLUMNS) };
@@ -332,16 +333,16 @@ fn alternatives(bytes: &[u8], tree: &Tree, form: FormChoice, length: FixedLineLe
 /// compiler.
 fn may_be_in_other_form(tree: &Tree) -> bool {
     let texts = &tree.source.texts;
-    let unread = tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::NotUnderstood { .. }));
-    let mut spans = tree.not_understood().map(|(span, _)| span).chain(unread.map(|(span, _)| *span));
-    let has_own_statements = tree.statements.iter().any(|statement| texts.in_root(statement.span));
-    spans.any(|span| texts.in_root(span) || !has_own_statements)
+    let unread = tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::Malformed { .. }));
+    let mut spans = tree.unparsed_statements().map(|(span, _)| span).chain(unread.map(|(span, _)| *span));
+    let has_own_statements = tree.statements.iter().any(|statement| texts.is_in_root(statement.span));
+    spans.any(|span| texts.is_in_root(span) || !has_own_statements)
 }
 
 /// Counts the statements that could not be parsed, including text that does not form a statement.
-fn failures(tree: &Tree) -> usize {
-    let notes = tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::NotUnderstood { .. })).count();
-    tree.not_understood().count() + notes
+fn failure_count(tree: &Tree) -> usize {
+    let notes = tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::Malformed { .. })).count();
+    tree.unparsed_statements().count() + notes
 }
 
 #[cfg(test)]
@@ -418,6 +419,6 @@ mod tests {
         let omitted_count =
             tree.statements.iter().filter(|statement| statement.kind == StatementKind::Continue).count();
         assert_eq!((tree.statements.len(), omitted_count, tree.units.len(), tree.constructs.len()), (13, 4, 2, 1));
-        assert!(tree.unbalanced.is_empty());
+        assert!(tree.nesting_errors.is_empty());
     }
 }

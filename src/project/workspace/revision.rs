@@ -21,7 +21,7 @@ use super::{Files, SourceOptions, changes, files};
 /// The maximum size of a source file that is read from a revision, in bytes.
 const MAX_BYTES: u64 = 64 << 20;
 /// The maximum size of an included file that is read from a revision, in bytes.
-pub(super) const MAX_INCLUDE: u64 = 4 << 20;
+pub(super) const MAX_INCLUDE_BYTES: u64 = 4 << 20;
 
 /// The files that differ between a revision and the work tree, each with its contents in the revision, or `None` if the
 /// file was added later.
@@ -36,7 +36,7 @@ pub struct Revision {
     /// The revision's files, as sorted paths in the work tree.
     files: Vec<PathBuf>,
     /// The files that differ between this revision and the work tree.
-    pub(super) different: Arc<DifferentFiles>,
+    pub(super) different_files: Arc<DifferentFiles>,
     /// The files whose contents this clone lacks, each with whether an analysis has tried to read it.
     unavailable: Arc<BTreeMap<PathBuf, AtomicBool>>,
 }
@@ -44,17 +44,20 @@ pub struct Revision {
 impl Revision {
     /// Returns whether the revision has a version of a file.
     pub fn contains(&self, path: &Path) -> bool {
-        self.files.binary_search(&paths::real(path)).is_ok()
+        self.files.binary_search(&paths::canonical(path)).is_ok()
     }
 
     /// Returns the revision's version of a file, unless it is absent or too large.
     fn contents(&self, file: &Path) -> Option<Vec<u8>> {
-        self.different.get(file).cloned().unwrap_or_else(|| is_comparable(file).then(|| files::read(file).ok())?)
+        self.different_files
+            .get(file)
+            .cloned()
+            .unwrap_or_else(|| is_comparable(file).then(|| files::read(file).ok())?)
     }
 
     /// Returns the files that a run on the named paths would have found in the revision.
     pub fn sources(&self, named_paths: &[PathBuf], exclusions: &Exclusions) -> Vec<PathBuf> {
-        let real_paths: Vec<PathBuf> = named_paths.iter().map(|path| paths::real(path)).collect();
+        let real_paths: Vec<PathBuf> = named_paths.iter().map(|path| paths::canonical(path)).collect();
         let is_wanted = |file: &&PathBuf| {
             real_paths.iter().any(|path| match file.strip_prefix(path) {
                 Ok(below) if below.as_os_str().is_empty() => true,
@@ -68,26 +71,26 @@ impl Revision {
     /// Returns the files of [`Revision::sources`] that no longer exist in the work tree.
     pub fn removed_sources(&self, named_paths: &[PathBuf], exclusions: &Exclusions) -> Vec<PathBuf> {
         let mut sources = self.sources(named_paths, exclusions);
-        sources.retain(|file| self.different.contains_key(file) && !file.exists());
+        sources.retain(|file| self.different_files.contains_key(file) && !file.exists());
         sources
     }
 
     /// Returns options that read files as they were in the revision. A file that git does not track, such as a
     /// generated file or a file in a submodule, is read from the disk.
     pub fn source_options(&self, options: &SourceOptions) -> SourceOptions {
-        let (different, unavailable) = (Arc::clone(&self.different), Arc::clone(&self.unavailable));
+        let (different, unavailable) = (Arc::clone(&self.different_files), Arc::clone(&self.unavailable));
         let roots = options.roots.clone();
         let read = move |path: &Path| {
             // The path of a file in the revision may be a symbolic link in the work tree, and lead anywhere.
-            let revision_path = Some(paths::resolved(path))
+            let revision_path = Some(paths::normalised(path))
                 .filter(|resolved_path| different.get(resolved_path).is_some_and(Option::is_some));
-            let key = revision_path.unwrap_or_else(|| paths::real(path));
+            let key = revision_path.unwrap_or_else(|| paths::canonical(path));
             if let Some(is_needed) = unavailable.get(&key) {
                 is_needed.store(true, Ordering::Relaxed);
             }
             match different.get(&key) {
                 Some(Some(bytes)) => Ok(bytes.clone()),
-                None if roots.enclose(path) => files::read(path),
+                None if roots.contains(path) => files::read(path),
                 Some(None) | None => Err(io::Error::from(io::ErrorKind::NotFound)),
             }
         };
@@ -101,7 +104,7 @@ impl Revision {
     /// When the analysis has tried to read a file whose contents this clone lacks.
     pub fn check_complete(&self) -> anyhow::Result<()> {
         match self.unavailable.iter().find(|(_, is_needed)| is_needed.load(Ordering::Relaxed)) {
-            Some((path, _)) => Err(not_in_clone(&paths::below(&self.root, path), &self.name)),
+            Some((path, _)) => Err(not_in_clone(&paths::strip_root(&self.root, path), &self.name)),
             None => Ok(()),
         }
     }
@@ -119,18 +122,19 @@ fn not_in_clone(path: &Path, revision: &str) -> anyhow::Error {
 pub fn read(name: &str, path: &Path) -> anyhow::Result<Revision> {
     let repository = Repository::containing(path)?;
     let root = repository.root().to_path_buf();
-    let commit = commit(&repository, name)?;
+    let commit = commit_id(&repository, name)?;
     let incomplete = || format!("this clone lacks a part of '{name}' (a partial clone?): fetch it first");
     let tree = repository.output(GitQuery::Tree(&commit)).with_context(incomplete)?;
     let revision_paths: HashSet<PathBuf> =
-        tree.split(|&byte| byte == 0).filter_map(entry).map(|(path, _)| path).collect();
+        tree.split(|&byte| byte == 0).filter_map(split_entry).map(|(path, _)| path).collect();
     let tracked = repository.output(GitQuery::Index)?;
-    let tracked: HashSet<PathBuf> = tracked.split(|&byte| byte == 0).filter_map(entry).map(|(path, _)| path).collect();
+    let tracked: HashSet<PathBuf> =
+        tracked.split(|&byte| byte == 0).filter_map(split_entry).map(|(path, _)| path).collect();
     // Files that were added later do not exist in the revision.
     let mut different: DifferentFiles =
         tracked.difference(&revision_paths).map(|path| (root.join(path), None)).collect();
     let source_inventory = inventory(&repository, &commit, MAX_BYTES).with_context(incomplete)?;
-    let other_inventory = inventory(&repository, &commit, MAX_INCLUDE).with_context(incomplete)?;
+    let other_inventory = inventory(&repository, &commit, MAX_INCLUDE_BYTES).with_context(incomplete)?;
     let (mut files, mut wanted_blobs, mut unavailable) = (Vec::new(), Vec::new(), BTreeMap::new());
     for (path, id) in tree.split(|&byte| byte == 0).filter_map(blob) {
         let (file, is_source) = (root.join(&path), discovery::is_fortran(&path));
@@ -154,7 +158,7 @@ pub fn read(name: &str, path: &Path) -> anyhow::Result<Revision> {
         name: name.to_owned(),
         root,
         files,
-        different: Arc::new(different),
+        different_files: Arc::new(different),
         unavailable: Arc::new(unavailable),
     })
 }
@@ -178,11 +182,12 @@ pub fn read_base(name: &str, path: &Path, staged: Option<&Revision>) -> anyhow::
     let mut old_texts =
         BTreeMap::from_iter(removed_files.filter_map(|file| Some((file.clone(), revision.contents(file)?))));
     let removed = Vec::from_iter(old_texts.iter().map(|(file, text)| (file, &text[..])));
-    let added =
-        BTreeSet::from_iter(revision.different.keys().filter(|file| !removed.is_empty() && !revision.contains(file)));
+    let added = BTreeSet::from_iter(
+        revision.different_files.keys().filter(|file| !removed.is_empty() && !revision.contains(file)),
+    );
     let added = added.into_iter().filter_map(|file| Some((file.clone(), staged.unwrap_or(&work_tree).contents(file)?)));
     let renames = changes::renames(&removed, added);
-    let different = Arc::make_mut(&mut revision.different);
+    let different = Arc::make_mut(&mut revision.different_files);
     for file in &mut revision.files {
         if let Some(new) = renames.get(file) {
             // The old name stays readable, because the revision's INCLUDE lines use it.
@@ -207,12 +212,12 @@ pub fn read_staged(path: &Path) -> anyhow::Result<Revision> {
     files.sort();
     let wanted_blobs = staged.filter(|(path, _)| is_comparable(&root.join(path))).collect();
     let different = Arc::new(different_blobs(&repository, "the index", wanted_blobs)?);
-    Ok(Revision { root, files, different, ..Revision::default() })
+    Ok(Revision { root, files, different_files: different, ..Revision::default() })
 }
 
 /// Returns whether a path in the work tree is a regular file within the size limit.
 fn is_comparable(file: &Path) -> bool {
-    let limit = if discovery::is_fortran(file) { MAX_BYTES } else { MAX_INCLUDE };
+    let limit = if discovery::is_fortran(file) { MAX_BYTES } else { MAX_INCLUDE_BYTES };
     file.symlink_metadata().is_ok_and(|metadata| metadata.is_file() && metadata.len() <= limit)
 }
 
@@ -238,14 +243,14 @@ fn inventory(repository: &Repository, commit: &str, max_bytes: u64) -> anyhow::R
 }
 
 /// Splits an entry of a tree or of the index into its path and the fields before it.
-fn entry(entry: &[u8]) -> Option<(PathBuf, &str)> {
+fn split_entry(entry: &[u8]) -> Option<(PathBuf, &str)> {
     let tab_offset = entry.iter().position(|&byte| byte == b'\t')?;
     Some((path_from_bytes(&entry[tab_offset + 1..]), std::str::from_utf8(&entry[..tab_offset]).ok()?))
 }
 
-/// Returns the path and id of the regular file in an [`entry`], or `None` for a link or submodule.
+/// Returns the path and id of the regular file in an [`split_entry`], or `None` for a link or submodule.
 fn blob(text: &[u8]) -> Option<(PathBuf, &str)> {
-    let (path, head) = entry(text)?;
+    let (path, head) = split_entry(text)?;
     // The fields are `MODE KIND ID` in a tree, and `MODE ID STAGE` in the index.
     let id = head.split_ascii_whitespace().skip(1).find(|&field| field != "blob")?;
     let is_file = head.starts_with("100");
@@ -255,7 +260,7 @@ fn blob(text: &[u8]) -> Option<(PathBuf, &str)> {
 }
 
 /// Returns the id of the commit that a revision name refers to.
-fn commit(repository: &Repository, name: &str) -> anyhow::Result<String> {
+fn commit_id(repository: &Repository, name: &str) -> anyhow::Result<String> {
     if let Ok(id) = repository.output(GitQuery::Commit(name)) {
         return Ok(String::from_utf8_lossy(&id).trim().to_owned());
     }

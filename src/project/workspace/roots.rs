@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use camfort_diagnostics::edit::refuse_escaping_links;
-use camfort_diagnostics::paths::{self, is_visible_from, project, real};
+use camfort_diagnostics::paths::{self, canonical, is_visible_from, project_root};
 use camfort_source::prescan::MayInclude;
 
 /// The directories from which sources may be read. The default allows all.
@@ -34,17 +34,17 @@ impl SourceRoots {
     pub fn new(given_paths: &[PathBuf], named_directories: impl Iterator<Item = PathBuf>) -> SourceRoots {
         let (mut roots, mut projects): (Vec<PathBuf>, Vec<PathBuf>) = (Vec::new(), Vec::new());
         for path in given_paths {
-            let path = paths::resolved(path);
+            let path = paths::normalised(path);
             if path.is_symlink() || path.file_name().is_some_and(paths::is_hidden) {
-                roots.push(real(&path));
+                roots.push(canonical(&path));
             }
             let directory = match path.parent() {
                 Some(parent) if !path.is_dir() => parent.to_path_buf(),
                 _ => path,
             };
-            let real = real(&directory);
-            projects.extend(project(&directory).map(paths::real));
-            projects.extend(project(&real).map(Path::to_path_buf));
+            let real = canonical(&directory);
+            projects.extend(project_root(&directory).map(paths::canonical));
+            projects.extend(project_root(&real).map(Path::to_path_buf));
             roots.push(real);
         }
         roots.extend(projects.iter().cloned());
@@ -52,19 +52,19 @@ impl SourceRoots {
             directories.sort();
             directories.dedup();
         }
-        let is_inside = |directory: &PathBuf| roots.iter().any(|root| real(directory).starts_with(root));
+        let is_inside = |directory: &PathBuf| roots.iter().any(|root| canonical(directory).starts_with(root));
         let named_directories = named_directories.filter(|directory| refuse_escaping_links(directory).is_ok());
         let (inner_directories, outer_directories): (Vec<PathBuf>, Vec<PathBuf>) =
             named_directories.partition(is_inside);
-        roots.extend(inner_directories.iter().map(|directory| real(directory)));
-        let trusted = outer_directories.iter().map(|directory| paths::resolved(directory)).collect();
+        roots.extend(inner_directories.iter().map(|directory| canonical(directory)));
+        let trusted = outer_directories.iter().map(|directory| paths::normalised(directory)).collect();
         SourceRoots(Some(Arc::new(Directories { real: roots, projects, trusted })))
     }
 
     /// Adds a directory to the roots.
     #[must_use]
     pub fn with_directory(mut self, directory: &Path) -> SourceRoots {
-        self.0.iter_mut().for_each(|directories| Arc::make_mut(directories).real.push(real(directory)));
+        self.0.iter_mut().for_each(|directories| Arc::make_mut(directories).real.push(canonical(directory)));
         self
     }
 
@@ -74,26 +74,26 @@ impl SourceRoots {
     }
 
     /// Returns whether a file may be read: after resolving links, it lies under one of the roots and is not hidden.
-    pub fn enclose(&self, path: &Path) -> bool {
+    pub fn contains(&self, path: &Path) -> bool {
         let Some(directories) = &self.0 else { return true };
-        let resolved = paths::resolved(path);
+        let resolved = paths::normalised(path);
         // A source tree may lie inside a trusted directory, as with `-I ..`.
         let is_trusted = || {
             directories.trusted.iter().any(|root| is_visible_from(root, &resolved))
                 && refuse_escaping_links(path).is_ok()
         };
-        self.enclose_real(&real(path)) || is_trusted()
+        self.contains_real_path(&canonical(path)) || is_trusted()
     }
 
     /// Returns whether a path without symbolic links lies under one of the roots and is not hidden.
-    pub fn enclose_real(&self, path: &Path) -> bool {
+    pub fn contains_real_path(&self, path: &Path) -> bool {
         let Some(directories) = &self.0 else { return true };
         directories.real.iter().any(|root| is_visible_from(root, path))
     }
 
     /// Returns a closure that tests whether a file may be read.
-    pub(super) fn function(&self) -> MayInclude {
+    pub(super) fn to_predicate(&self) -> MayInclude {
         let roots = self.clone();
-        Arc::new(move |path| roots.enclose(path))
+        Arc::new(move |path| roots.contains(path))
     }
 }

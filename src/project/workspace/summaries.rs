@@ -13,7 +13,7 @@ use camfort_syntax::Tree;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use super::order::{FileDependencies, GraphPosition, Order};
+use super::order::{DependencyOrder, FileDependencies, GraphPosition};
 use super::sharing::OnceMap;
 use super::{FileView, Project, ResultCache};
 use crate::program::calls::PublicProcedures;
@@ -55,7 +55,7 @@ impl<T> Default for PerFile<T> {
 
 impl<T> PerFile<T> {
     /// Returns the value for a file, computing it if necessary. `compute` must not use this cache.
-    pub fn get(&self, file: &Path, compute: impl FnOnce(&Path) -> Option<T>) -> Option<Arc<T>> {
+    pub fn get_or_compute(&self, file: &Path, compute: impl FnOnce(&Path) -> Option<T>) -> Option<Arc<T>> {
         self.0.get_or_init(file.to_path_buf(), || Traced::new(|| compute(file).map(Arc::new))).into_inner()
     }
 }
@@ -64,9 +64,9 @@ impl<T> PerFile<T> {
 /// remaining lookup depth or the pass, so that a summary never depends on the order of requests, even in cycles.
 #[derive(Debug)]
 pub struct FileSummaries<S> {
-    limited: SharedTable<(PathBuf, u8), Limited<S>>,
+    depth_limited: SharedTable<(PathBuf, u8), DepthLimitedSummary<S>>,
     ordered: OnceMap<(PathBuf, Pass), StampedSummary<S>>,
-    order: Order,
+    order: DependencyOrder,
 }
 
 /// A pass over the files of a cycle, in dependency order. A file outside cycles needs only the final pass.
@@ -80,7 +80,7 @@ enum Pass {
 
 /// A summary that was computed with a depth limit.
 #[derive(Debug)]
-struct Limited<S> {
+struct DepthLimitedSummary<S> {
     /// The summary, or `None` if the file cannot be read.
     summary: Traced<Option<Arc<S>>>,
     /// The lookup depth that the computation needed, or [`LIMIT_REACHED`].
@@ -92,7 +92,11 @@ type StampedSummary<S> = Option<(u128, Arc<S>)>;
 
 impl<S> Default for FileSummaries<S> {
     fn default() -> Self {
-        FileSummaries { limited: SharedTable::default(), ordered: OnceMap::default(), order: Order::default() }
+        FileSummaries {
+            depth_limited: SharedTable::default(),
+            ordered: OnceMap::default(),
+            order: DependencyOrder::default(),
+        }
     }
 }
 
@@ -106,18 +110,18 @@ pub(super) type Summarise<'f, S> = dyn Fn(&FileView<'_>, &SummaryLookup<'_, S>) 
 /// goes against their order only once. If the dependencies are unknown, lookups have a depth limit.
 pub struct SummaryLookup<'s, S> {
     project: &'s Project,
-    known: &'s FileSummaries<S>,
+    summaries: &'s FileSummaries<S>,
     summarise: &'s Summarise<'s, S>,
-    asks: Option<FileDependencies<'s>>,
+    dependencies: Option<FileDependencies<'s>>,
     /// The configuration of the requesting file, or `None` for the primary one.
     configuration: Option<&'s Configuration>,
     /// The position of the file that is being summarised, if the dependencies are known.
     position: Option<Arc<GraphPosition>>,
     pass: Pass,
     /// The number of further cross-file lookups that may be nested, if the dependencies are unknown.
-    files: u8,
+    remaining_depth: u8,
     /// The lookup depth used so far, or [`LIMIT_REACHED`].
-    depth: AtomicU8,
+    used_depth: AtomicU8,
     /// The procedures whose summaries have been requested.
     requested: Mutex<BTreeSet<ProcedureKey>>,
 }
@@ -133,7 +137,7 @@ struct ProcedureKey {
     name: String,
 }
 
-/// A summary that can be stored between runs. Other files use it only through [`SummaryLookup::of_procedure`].
+/// A summary that can be stored between runs. Other files use it only through [`SummaryLookup::procedure_summary`].
 pub trait StoredSummary: Serialize + DeserializeOwned {
     /// The summary of one procedure.
     type Procedure: Clone + Serialize;
@@ -144,34 +148,40 @@ pub trait StoredSummary: Serialize + DeserializeOwned {
 
 impl<S: StoredSummary> SummaryLookup<'_, S> {
     /// Returns the summary of a procedure in another file, as the file `from` sees it.
-    pub fn of_procedure(&self, file: &Path, module: Option<&str>, name: &str, from: &Tree) -> Option<S::Procedure> {
-        self.note_request(file, module, name);
-        untraced(|| self.of_file(file))?.procedures().get(module, name, from).cloned()
+    pub fn procedure_summary(
+        &self,
+        file: &Path,
+        module: Option<&str>,
+        name: &str,
+        from: &Tree,
+    ) -> Option<S::Procedure> {
+        self.record_request(file, module, name);
+        untraced(|| self.file_summary(file))?.procedures().get(module, name, from).cloned()
     }
 
     /// Returns a hash of the summary of a procedure in another file, or `None` if it cannot be computed. The procedure
     /// counts as used.
-    pub fn digest_of(&self, file: &Path, module: Option<&str>, name: &str) -> Option<u128> {
-        self.note_request(file, module, name);
+    pub fn procedure_digest(&self, file: &Path, module: Option<&str>, name: &str) -> Option<u128> {
+        self.record_request(file, module, name);
         self.probe(file, module, name)
     }
 
-    fn note_request(&self, file: &Path, module: Option<&str>, name: &str) {
+    fn record_request(&self, file: &Path, module: Option<&str>, name: &str) {
         let key = ProcedureKey { file: file.to_path_buf(), module: module.map(str::to_owned), name: name.to_owned() };
         self.requested.lock().unwrap_or_else(PoisonError::into_inner).insert(key);
     }
 
     fn probe(&self, file: &Path, module: Option<&str>, name: &str) -> Option<u128> {
-        untraced(|| self.of_file(file)).map_or(Some(0), |summary| summary.procedures().digest(module, name))
+        untraced(|| self.file_summary(file)).map_or(Some(0), |summary| summary.procedures().digest(module, name))
     }
 
     /// Returns the stored summary of a file if everything that it used is unchanged, including the summaries of its
     /// callees. Otherwise calls `summarise` and stores the result. `summarise` must get other summaries from this
     /// lookup.
-    pub fn load_or(&self, cache: Option<&ResultCache>, view: &FileView<'_>, summarise: &dyn Fn() -> S) -> S {
+    pub fn load_or_summarise(&self, cache: Option<&ResultCache>, view: &FileView<'_>, summarise: &dyn Fn() -> S) -> S {
         let Some(cache) = cache else { return summarise() };
         let digest_of = |callee: &ProcedureKey| self.probe(&callee.file, callee.module.as_deref(), &callee.name);
-        cache.with_variant(&(self.files, self.pass)).get_or_probe(view, &digest_of, &|| {
+        cache.with_variant(&(self.remaining_depth, self.pass)).get_or_probe(view, &digest_of, &|| {
             let summary = summarise();
             let requested = std::mem::take(&mut *self.requested.lock().unwrap_or_else(PoisonError::into_inner));
             (summary, requested.into_iter().map(|callee| (callee.clone(), digest_of(&callee))).collect())
@@ -189,14 +199,14 @@ impl<'s, S> SummaryLookup<'s, S> {
     ) -> Self {
         SummaryLookup {
             project,
-            known: cache,
+            summaries: cache,
             summarise,
-            asks: dependencies_of,
+            dependencies: dependencies_of,
             configuration: None,
             position: None,
             pass: Pass::Final,
-            files: MAX_SUMMARY_DEPTH,
-            depth: AtomicU8::new(0),
+            remaining_depth: MAX_SUMMARY_DEPTH,
+            used_depth: AtomicU8::new(0),
             requested: Mutex::default(),
         }
     }
@@ -205,15 +215,15 @@ impl<'s, S> SummaryLookup<'s, S> {
     /// so a file that the configuration [affects](Project::is_affected) has no summary in this lookup.
     #[must_use]
     pub fn in_configuration(&self, configuration: &'s Configuration) -> Self {
-        SummaryLookup { configuration: Some(configuration), ..self.inner(self.position.clone(), self.pass) }
+        SummaryLookup { configuration: Some(configuration), ..self.nested_lookup(self.position.clone(), self.pass) }
     }
 
-    fn inner(&self, position: Option<Arc<GraphPosition>>, pass: Pass) -> Self {
+    fn nested_lookup(&self, position: Option<Arc<GraphPosition>>, pass: Pass) -> Self {
         SummaryLookup {
             configuration: None,
             position,
             pass,
-            depth: AtomicU8::new(0),
+            used_depth: AtomicU8::new(0),
             requested: Mutex::default(),
             ..*self
         }
@@ -221,35 +231,37 @@ impl<'s, S> SummaryLookup<'s, S> {
 
     /// Returns the summary of a file. Returns `None` if the file is unreadable, if the requesting file's macro
     /// overrides may change it, or if too many summaries are already in progress.
-    pub fn of_file(&self, file: &Path) -> Option<Arc<S>> {
+    pub fn file_summary(&self, file: &Path) -> Option<Arc<S>> {
         if self.configuration.is_some_and(|configuration| self.project.is_affected(file, configuration)) {
             return None;
         }
-        let Some(dependencies_of) = self.asks else { return self.limited(file) };
+        let Some(dependencies_of) = self.dependencies else { return self.depth_limited_summary(file) };
         let pass = match &self.position {
             None => {
                 self.explore(dependencies_of, file, None);
                 Pass::Final
             }
-            Some(own_position) if self.known.order.position(file)?.cycle != own_position.cycle => Pass::Final,
-            Some(own_position) if own_position.earlier.iter().any(|earlier| earlier == file) => self.pass,
+            Some(own_position) if self.summaries.order.position(file)?.component != own_position.component => {
+                Pass::Final
+            }
+            Some(own_position) if own_position.earlier_dependencies.iter().any(|earlier| earlier == file) => self.pass,
             Some(_) if self.pass == Pass::Final => Pass::Draft,
             Some(_) => return None,
         };
-        self.ordered(file, pass, None).map(|(_, summary)| summary)
+        self.ordered_summary(file, pass, None).map(|(_, summary)| summary)
     }
 
     /// Returns the summary of the file under analysis.
-    pub fn of_view(&self, view: &FileView<'_>) -> Arc<S> {
+    pub fn view_summary(&self, view: &FileView<'_>) -> Arc<S> {
         if !view.configuration().is_primary() {
             // No other file uses this summary, so it is not stored and cannot be part of a cycle.
-            let lookup = self.inner(None, Pass::Final).in_configuration(view.configuration());
+            let lookup = self.nested_lookup(None, Pass::Final).in_configuration(view.configuration());
             return Arc::new((self.summarise)(view, &lookup));
         }
         let own_digest = view.text_digest();
-        if let Some(dependencies_of) = self.asks {
+        if let Some(dependencies_of) = self.dependencies {
             self.explore(dependencies_of, view.path(), Some(view));
-            if let Some((bytes, summary)) = self.ordered(view.path(), Pass::Final, Some(view))
+            if let Some((bytes, summary)) = self.ordered_summary(view.path(), Pass::Final, Some(view))
                 && bytes == own_digest
             {
                 return summary;
@@ -257,52 +269,54 @@ impl<'s, S> SummaryLookup<'s, S> {
             // This text differs from the one that other files see.
             dependencies_of(view).iter().for_each(|file| self.explore(dependencies_of, file, None));
         }
-        Arc::new((self.summarise)(view, &self.inner(self.known.order.position(view.path()), Pass::Final)))
+        Arc::new((self.summarise)(view, &self.nested_lookup(self.summaries.order.position(view.path()), Pass::Final)))
     }
 
     /// Finds the direct and indirect dependencies of a file. Summarises each visited file that is not in a dependency
     /// cycle.
     fn explore(&self, dependencies_of: FileDependencies<'_>, file: &Path, view: Option<&FileView<'_>>) {
-        self.known.order.explore(self.project, dependencies_of, file, view, &|view| {
-            self.ordered(view.path(), Pass::Final, Some(view));
+        self.summaries.order.explore(self.project, dependencies_of, file, view, &|view| {
+            self.ordered_summary(view.path(), Pass::Final, Some(view));
         });
     }
 
     /// Returns the summary of a file whose dependencies have been explored.
-    fn ordered(&self, file: &Path, pass: Pass, view: Option<&FileView<'_>>) -> StampedSummary<S> {
-        let position = self.known.order.position(file)?;
-        self.known.ordered.get_or_init((file.to_path_buf(), pass), || {
+    fn ordered_summary(&self, file: &Path, pass: Pass, view: Option<&FileView<'_>>) -> StampedSummary<S> {
+        let position = self.summaries.order.position(file)?;
+        self.summaries.ordered.get_or_init((file.to_path_buf(), pass), || {
             // On demand, each file of a long chain would keep its syntax tree while it waits for the next.
-            for earlier in &position.earlier {
-                untraced(|| self.ordered(earlier, pass, None));
+            for earlier in &position.earlier_dependencies {
+                untraced(|| self.ordered_summary(earlier, pass, None));
             }
             let view = view.cloned().or_else(|| self.project.read(file).ok())?;
-            Some((view.text_digest(), Arc::new((self.summarise)(&view, &self.inner(Some(position), pass)))))
+            Some((view.text_digest(), Arc::new((self.summarise)(&view, &self.nested_lookup(Some(position), pass)))))
         })
     }
 
     /// Returns a file's summary, computed with a depth limit.
-    fn limited(&self, file: &Path) -> Option<Arc<S>> {
-        let Some(files) = self.files.checked_sub(1) else {
+    fn depth_limited_summary(&self, file: &Path) -> Option<Arc<S>> {
+        let Some(files) = self.remaining_depth.checked_sub(1) else {
             limits::report!(MAX_SUMMARY_DEPTH);
-            self.depth.store(LIMIT_REACHED, Ordering::Relaxed);
+            self.used_depth.store(LIMIT_REACHED, Ordering::Relaxed);
             return None;
         };
         let key = (file.to_path_buf(), files);
-        let entry = self.known.limited.get(&key).unwrap_or_else(|| self.find_out(file, files));
-        self.depth.fetch_max(entry.depth.saturating_add(1), Ordering::Relaxed);
+        let entry = self.summaries.depth_limited.get(&key).unwrap_or_else(|| self.compute_summary(file, files));
+        self.used_depth.fetch_max(entry.depth.saturating_add(1), Ordering::Relaxed);
         entry.summary.get().clone()
     }
 
     /// Computes the summary of a file with a remaining lookup depth of `files`.
-    fn find_out(&self, file: &Path, files: u8) -> Arc<Limited<S>> {
-        let inner = SummaryLookup { files, ..self.inner(None, self.pass) };
+    fn compute_summary(&self, file: &Path, files: u8) -> Arc<DepthLimitedSummary<S>> {
+        let inner = SummaryLookup { remaining_depth: files, ..self.nested_lookup(None, self.pass) };
         let summary = Traced::new(|| Some(Arc::new((self.summarise)(&self.project.read(file).ok()?, &inner))));
-        let depth = inner.depth.into_inner();
-        let entry = Arc::new(Limited { summary, depth });
+        let depth = inner.used_depth.into_inner();
+        let entry = Arc::new(DepthLimitedSummary { summary, depth });
         // The result is the same for every limit that is at least the depth used.
         let equivalent_limits = if depth == LIMIT_REACHED { files..files + 1 } else { depth..MAX_SUMMARY_DEPTH };
-        self.known.limited.extend(equivalent_limits.map(|files| ((file.to_path_buf(), files), entry.clone())));
+        self.summaries
+            .depth_limited
+            .extend(equivalent_limits.map(|files| ((file.to_path_buf(), files), entry.clone())));
         entry
     }
 }

@@ -15,12 +15,12 @@ use super::reasons::ReadingReason;
 
 /// The minimum number of unparsed statements for which a file is assumed not to be Fortran. They must also be at least
 /// a third of the file's statements.
-const MANY_UNPARSED: usize = 10;
+const MIN_UNPARSED_FOR_NON_FORTRAN: usize = 10;
 /// The maximum number of unparsed statements that a file may have if they are to be tested for being deliberate errors.
 /// The limit exists because each test reads the whole file.
-const MAX_DELIBERATE: usize = 100;
+const MAX_DELIBERATE_ERRORS: usize = 100;
 /// The number of consecutive words that marks a line as English prose. Few statements have that many words in a row.
-const WORDS_OF_A_SENTENCE: usize = 4;
+const MIN_SENTENCE_WORDS: usize = 4;
 
 /// A statement that cannot be parsed, or that leaves a construct unbalanced.
 pub(super) struct SyntaxFault {
@@ -35,14 +35,14 @@ pub(super) struct SyntaxFault {
 pub(super) fn syntax_faults(tree: &Tree, is_included: &dyn Fn() -> bool) -> Vec<SyntaxFault> {
     let unparsed = unparsed_statements(tree);
     let is_included = LazyCell::new(is_included);
-    let is_foreign = unparsed.len() >= MANY_UNPARSED && 3 * unparsed.len() >= tree.statements.len();
+    let is_foreign = unparsed.len() >= MIN_UNPARSED_FOR_NON_FORTRAN && 3 * unparsed.len() >= tree.statements.len();
     let file_reason = |span: Span| {
-        let included = || (tree.source.texts.in_root(span) && *is_included).then_some(ReadingReason::Included);
+        let included = || (tree.source.texts.is_in_root(span) && *is_included).then_some(ReadingReason::Included);
         is_foreign.then_some(ReadingReason::NotFortran).or_else(included)
     };
     let mut faults = Vec::new();
     for run in unparsed.chunk_by(|&(before, _), &(after, _)| before + 1 == after) {
-        let is_deliberate = unparsed.len() <= MAX_DELIBERATE
+        let is_deliberate = unparsed.len() <= MAX_DELIBERATE_ERRORS
             && run.iter().any(|&(id, _)| stops_compiler(tree, tree.statements[id].span));
         for (index, &(id, reason)) in run.iter().enumerate() {
             let span = tree.statements[id].span;
@@ -77,9 +77,9 @@ pub(super) fn syntax_faults(tree: &Tree, is_included: &dyn Fn() -> bool) -> Vec<
 /// Returns whether all unparsed statements are in included files and are meant to stop the compiler. Such statements
 /// are not evidence about the source form.
 pub(super) fn fails_only_by_design(tree: &Tree) -> bool {
-    let unparsed: Vec<Span> = tree.not_understood().map(|(span, _)| span).collect();
-    let is_deliberate = |&span: &Span| !tree.source.texts.in_root(span) && stops_compiler(tree, span);
-    unparsed.len() <= MAX_DELIBERATE && unparsed.iter().all(is_deliberate)
+    let unparsed: Vec<Span> = tree.unparsed_statements().map(|(span, _)| span).collect();
+    let is_deliberate = |&span: &Span| !tree.source.texts.is_in_root(span) && stops_compiler(tree, span);
+    unparsed.len() <= MAX_DELIBERATE_ERRORS && unparsed.iter().all(is_deliberate)
 }
 
 /// Returns whether an unparsed statement in a preprocessor branch or an included file is English prose or has the
@@ -89,13 +89,13 @@ fn stops_compiler(tree: &Tree, span: Span) -> bool {
     let code = texts.bytes(span).split(|byte| b"'\"!".contains(byte)).next().unwrap_or_default();
     let before = texts.bytes(Span::new(texts.text_at(span.start).base, span.start));
     (memchr::memmem::find(code, b"???").is_some() || is_sentence(code))
-        && (!texts.in_root(span) || ends_in_branch(before))
+        && (!texts.is_in_root(span) || ends_in_branch(before))
 }
 
 fn is_sentence(text: &[u8]) -> bool {
     let mut phrases = text.split(|&byte| !is_name_byte(byte) && byte != b' ');
     phrases
-        .any(|phrase| phrase.split(|&byte| byte == b' ').filter(|word| !word.is_empty()).count() >= WORDS_OF_A_SENTENCE)
+        .any(|phrase| phrase.split(|&byte| byte == b' ').filter(|word| !word.is_empty()).count() >= MIN_SENTENCE_WORDS)
 }
 
 /// Returns whether `text` ends inside a preprocessor conditional.
@@ -109,7 +109,7 @@ fn unparsed_statements(tree: &Tree) -> Vec<(StatementId, &str)> {
     let mut statements = Vec::new();
     for (id, statement) in tree.statements.iter_enumerated() {
         if let StatementKind::Unparsed(reason) = &statement.kind
-            && !tree.hides(id)
+            && !tree.is_fypp_generated(id)
         {
             statements.push((id, reason.as_str()));
         }
@@ -119,14 +119,14 @@ fn unparsed_statements(tree: &Tree) -> Vec<(StatementId, &str)> {
 
 /// Returns each nesting error with the statement at which it is reported.
 fn unbalanced_statements(tree: &Tree) -> Vec<(Span, &str, StatementId)> {
-    if tree.unbalanced.is_empty() {
+    if tree.nesting_errors.is_empty() {
         return Vec::new();
     }
     // Included statements are not in the order of their offsets.
     let ids: FxHashMap<u32, StatementId> =
         tree.statements.iter_enumerated().map(|(id, statement)| (statement.span.start, id)).collect();
     let id = |span: &Span| ids.get(&span.start).copied().unwrap_or_default();
-    tree.unbalanced.iter().map(|(span, message)| (*span, message.as_str(), id(span))).collect()
+    tree.nesting_errors.iter().map(|(span, message)| (*span, message.as_str(), id(span))).collect()
 }
 
 fn statement_doubt(tree: &Tree, id: StatementId) -> Option<ReadingReason> {

@@ -128,12 +128,12 @@ impl<'p> FileView<'p> {
     /// Returns this view, followed by a view for each non-primary preprocessor configuration of the file. Returns only
     /// this view if it is itself non-primary, or if only primary configurations are analysed.
     pub fn configurations(&self) -> Vec<FileView<'p>> {
-        let further_data = self.data.further.get_or_init(|| {
+        let further_data = self.data.further_configurations.get_or_init(|| {
             let limit = self.project.options().max_configurations;
-            if limit == 0 || !self.configuration().is_primary() || self.tree().source.inactive.is_empty() {
+            if limit == 0 || !self.configuration().is_primary() || self.tree().source.inactive_spans.is_empty() {
                 return Vec::new();
             }
-            let configurations = self.branch_model().further_configurations(BranchScope::Code, limit);
+            let configurations = self.branch_model().additional_configurations(BranchScope::Code, limit);
             configurations.into_iter().map(|configuration| self.in_configuration(configuration).data).collect()
         });
         let views = [&self.data].into_iter().chain(further_data);
@@ -145,13 +145,13 @@ impl<'p> FileView<'p> {
     /// quote that file.
     pub fn declaration_configurations(&self) -> Vec<FileView<'p>> {
         let limit = self.project.options().max_configurations;
-        if limit == 0 || !self.configuration().is_primary() || self.tree().source.inactive.is_empty() {
+        if limit == 0 || !self.configuration().is_primary() || self.tree().source.inactive_spans.is_empty() {
             return Vec::new();
         }
-        let configurations = self.branch_model().further_configurations(BranchScope::Declarations, limit);
+        let configurations = self.branch_model().additional_configurations(BranchScope::Declarations, limit);
         let mut views: Vec<_> =
             configurations.into_iter().map(|configuration| self.in_configuration(configuration)).collect();
-        views.retain(|view| view.texts().all().iter().all(|text| self.all_texts().of_path(&text.path).is_some()));
+        views.retain(|view| view.texts().all().iter().all(|text| self.all_texts().find_by_path(&text.path).is_some()));
         views
     }
 
@@ -206,7 +206,7 @@ impl<'p> FileView<'p> {
     pub fn repeats_primary(&self, unit: UnitId) -> bool {
         let compare = || {
             let primary = self.primary();
-            let is_repeated = |unit| primary.procedure_texts().contains(self.procedure_texts().of_unit(unit));
+            let is_repeated = |unit| primary.procedure_texts().contains(self.procedure_texts().unit_digest(unit));
             self.tree().units.indices().map(is_repeated).collect()
         };
         !self.configuration().is_primary() && self.data.is_repeated.get_or_init(compare)[unit.index()]
@@ -219,7 +219,7 @@ impl<'p> FileView<'p> {
         let (old, new) = (&primary.tree().source, &self.tree().source);
         let primary_statements: FxHashSet<_> =
             old.statements.iter().map(|statement| (statement.span, old.text(statement))).collect();
-        let translate = old.texts.translation(&new.texts);
+        let translate = old.texts.span_converter(&new.texts);
         let statements = self.tree().statements.indices().zip(&new.statements);
         Some(
             statements
@@ -275,7 +275,7 @@ impl<'p> FileView<'p> {
     pub fn is_active(&self, path: &Path, line: u32) -> bool {
         let is_active = |text: &SourceText| {
             let offset = text.base + text.line_start(line);
-            !self.tree().source.inactive.iter().any(|span| (span.start..span.end).contains(&offset))
+            !self.tree().source.inactive_spans.iter().any(|span| (span.start..span.end).contains(&offset))
         };
         self.texts().all().iter().any(|text| text.path == path && is_active(text))
     }
@@ -288,7 +288,7 @@ impl<'p> FileView<'p> {
         if views.len() > 1 {
             let mut seen: FxHashSet<u32> = FxHashSet::default();
             for view in &views {
-                let translate = self.parsed_texts().translation(view.texts());
+                let translate = self.parsed_texts().span_converter(view.texts());
                 let starts = view.tree().statements.iter().map(|statement| translate(statement.span).start);
                 let new = starts.filter(|&start| seen.insert(start)).count();
                 count += if view.configuration().is_primary() { 0 } else { new };
@@ -298,8 +298,8 @@ impl<'p> FileView<'p> {
     }
 
     /// Returns the statements that could not be parsed, each with the reason.
-    pub fn not_understood(&self) -> Vec<(Span, String)> {
-        self.tree().not_understood().map(|(span, reason)| (span, reason.to_owned())).collect()
+    pub fn unparsed_statements(&self) -> Vec<(Span, String)> {
+        self.tree().unparsed_statements().map(|(span, reason)| (span, reason.to_owned())).collect()
     }
 
     /// Returns the findings of prescanning, parsing and name resolution, grouped by rule and in source order.

@@ -31,7 +31,7 @@ pub(super) struct ViewData {
     pub tree: TracedCell<Tree>,
     pub names: TracedCell<Resolved>,
     pub branch_model: TracedCell<BranchModel>,
-    pub further: TracedCell<Vec<Arc<ViewData>>>,
+    pub further_configurations: TracedCell<Vec<Arc<ViewData>>>,
     pub all_texts: TracedCell<SourceTexts>,
     pub procedure_texts: TracedCell<ProcedureTexts>,
     pub is_repeated: TracedCell<Vec<bool>>,

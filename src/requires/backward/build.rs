@@ -79,11 +79,11 @@ pub fn negative(operand: Formula) -> Formula {
 pub fn arithmetic(operator: FormulaOperator, left: Formula, right: Formula) -> Formula {
     let folded = match (left.kind(), right.kind()) {
         (Kind::Integer(left_value), Kind::Integer(right_value)) => {
-            integers(operator, *left_value, *right_value).map(integer)
+            fold_integers(operator, *left_value, *right_value).map(integer)
         }
-        (Kind::Real(_) | Kind::Integer(_), Kind::Real(_) | Kind::Integer(_)) => reals(operator, &left, &right),
+        (Kind::Real(_) | Kind::Integer(_), Kind::Real(_) | Kind::Integer(_)) => fold_reals(operator, &left, &right),
         (Kind::Text(_), Kind::Text(_)) => None,
-        _ => neutral(operator, &left, &right),
+        _ => simplify_identity(operator, &left, &right),
     };
     if let Some(folded) = folded {
         return folded;
@@ -96,7 +96,7 @@ pub fn arithmetic(operator: FormulaOperator, left: Formula, right: Formula) -> F
         && let Some(sum) = Linear::new(&formula)
         && (sum.terms.len() < 2 || sum.terms.len() < count_terms(&formula))
     {
-        return sum.formula();
+        return sum.to_formula();
     }
     formula
 }
@@ -112,7 +112,7 @@ fn count_terms(sum: &Formula) -> usize {
     }
 }
 
-fn integers(operator: FormulaOperator, left: i64, right: i64) -> Option<i64> {
+fn fold_integers(operator: FormulaOperator, left: i64, right: i64) -> Option<i64> {
     let operation = match operator {
         FormulaOperator::Add => IntegerOperation::Add,
         FormulaOperator::Subtract => IntegerOperation::Subtract,
@@ -125,7 +125,7 @@ fn integers(operator: FormulaOperator, left: i64, right: i64) -> Option<i64> {
 }
 
 /// Returns the value of an integer or real constant.
-pub fn number(formula: &Formula) -> Option<f64> {
+pub fn numeric_value(formula: &Formula) -> Option<f64> {
     match formula.kind() {
         // Larger integers may not be exact as reals.
         Kind::Integer(value) if value.unsigned_abs() <= 1 << 53 => Some(*value as f64),
@@ -134,7 +134,7 @@ pub fn number(formula: &Formula) -> Option<f64> {
     }
 }
 
-fn reals(operator: FormulaOperator, left: &Formula, right: &Formula) -> Option<Formula> {
+fn fold_reals(operator: FormulaOperator, left: &Formula, right: &Formula) -> Option<Formula> {
     let kind = match (left.type_(), right.type_()) {
         (Type::Real(left_kind), Type::Real(right_kind)) => left_kind.max(right_kind),
         (Type::Real(kind), _) | (_, Type::Real(kind)) => kind,
@@ -143,7 +143,7 @@ fn reals(operator: FormulaOperator, left: &Formula, right: &Formula) -> Option<F
     if !matches!(kind, 4 | 8) {
         return None;
     }
-    let (left_value, right_value) = (number(left)?, number(right)?);
+    let (left_value, right_value) = (numeric_value(left)?, numeric_value(right)?);
     // Rounding a 64-bit result to 32 bits gives the correctly rounded result, except for powers (Figueroa 1995).
     let result = match operator {
         FormulaOperator::Add => left_value + right_value,
@@ -157,7 +157,7 @@ fn reals(operator: FormulaOperator, left: &Formula, right: &Formula) -> Option<F
 }
 
 /// Simplifies an integer operation with an identity operand, such as `x + 0` or `x * 1`.
-fn neutral(operator: FormulaOperator, left: &Formula, right: &Formula) -> Option<Formula> {
+fn simplify_identity(operator: FormulaOperator, left: &Formula, right: &Formula) -> Option<Formula> {
     let is_integer = matches!((left.type_(), right.type_()), (Type::Integer(_), Type::Integer(_)));
     match (operator, left.as_integer(), right.as_integer()) {
         (FormulaOperator::Multiply | FormulaOperator::Divide | FormulaOperator::Power, _, Some(1)) => {
@@ -184,13 +184,13 @@ pub fn merge(condition: &Formula, when_true: &Formula, when_false: &Formula) -> 
         return when_false.clone();
     }
     if when_true.type_() == Type::Logical && when_true.rank() == 0 && condition.rank() == 0 {
-        return choose(condition, when_true, when_false);
+        return logical_choice(condition, when_true, when_false);
     }
     Formula::new(Kind::Call(Arc::from("merge"), vec![when_true.clone(), when_false.clone(), condition.clone()]))
 }
 
 /// Builds the logical expression `(condition and when_true) or (not condition and when_false)`.
-pub fn choose(condition: &Formula, when_true: &Formula, when_false: &Formula) -> Formula {
+pub fn logical_choice(condition: &Formula, when_true: &Formula, when_false: &Formula) -> Formula {
     if when_true == when_false || condition.is_logical(true) {
         return when_true.clone();
     }
@@ -202,14 +202,14 @@ pub fn choose(condition: &Formula, when_true: &Formula, when_false: &Formula) ->
     if !common.is_empty() && !when_true.is_logical(true) {
         let rest = |parts: &[Formula]| all(parts.iter().filter(|part| !common.contains(part)).cloned());
         let (true_rest, false_rest) = (rest(when_true.conjuncts()), rest(when_false.conjuncts()));
-        return all(common.iter().cloned().chain([choose(condition, &true_rest, &false_rest)]));
+        return all(common.iter().cloned().chain([logical_choice(condition, &true_rest, &false_rest)]));
     }
     let is_shared = |part: &&Formula| when_false.disjuncts().contains(part);
     let shared: Vec<Formula> = when_true.disjuncts().iter().filter(is_shared).cloned().collect();
     if !shared.is_empty() && !when_true.is_logical(false) {
         let rest = |parts: &[Formula]| any(parts.iter().filter(|part| !shared.contains(part)).cloned());
         let (true_rest, false_rest) = (rest(when_true.disjuncts()), rest(when_false.disjuncts()));
-        return any(shared.iter().cloned().chain([choose(condition, &true_rest, &false_rest)]));
+        return any(shared.iter().cloned().chain([logical_choice(condition, &true_rest, &false_rest)]));
     }
     let negated = not(condition);
     // Each value is true only on its own side of the condition.
@@ -227,12 +227,12 @@ pub fn choose(condition: &Formula, when_true: &Formula, when_false: &Formula) ->
 
 /// Builds the comparison of `left` with `right`.
 pub fn compare(relation: RelationalOperator, left: Formula, right: Formula) -> Formula {
-    comparison(SignedRelation::plain(relation), left, right)
+    signed_comparison(SignedRelation::plain(relation), left, right)
 }
 
 /// Builds a comparison whose operator may be negated.
-pub fn comparison(signed_relation: SignedRelation, left: Formula, right: Formula) -> Formula {
-    if let Some(order) = order(&left, &right) {
+pub fn signed_comparison(signed_relation: SignedRelation, left: Formula, right: Formula) -> Formula {
+    if let Some(order) = constant_ordering(&left, &right) {
         return logical(signed_relation.holds(Some(order)));
     }
     if let Some(lifted) = lift_choice(signed_relation, &left, &right) {
@@ -263,7 +263,7 @@ pub fn is_constant(formula: &Formula) -> bool {
 }
 
 /// Returns the ordering of two formulas, if both are constants.
-pub fn order(left: &Formula, right: &Formula) -> Option<std::cmp::Ordering> {
+pub fn constant_ordering(left: &Formula, right: &Formula) -> Option<std::cmp::Ordering> {
     match (left.kind(), right.kind()) {
         (Kind::Integer(left_value), Kind::Integer(right_value)) => Some(left_value.cmp(right_value)),
         (Kind::Text(left_text), Kind::Text(right_text)) => {
@@ -273,8 +273,8 @@ pub fn order(left: &Formula, right: &Formula) -> Option<std::cmp::Ordering> {
         (Kind::Real(left_value), Kind::Integer(right_value)) => left_value
             .value()
             .partial_cmp(&if left_value.kind == 4 { f64::from(*right_value as f32) } else { *right_value as f64 }),
-        (Kind::Integer(_), Kind::Real(_)) => order(right, left).map(std::cmp::Ordering::reverse),
-        _ => number(left)?.partial_cmp(&number(right)?),
+        (Kind::Integer(_), Kind::Real(_)) => constant_ordering(right, left).map(std::cmp::Ordering::reverse),
+        _ => numeric_value(left)?.partial_cmp(&numeric_value(right)?),
     }
 }
 
@@ -287,14 +287,18 @@ fn lift_choice(relation: SignedRelation, left: &Formula, right: &Formula) -> Opt
         _ => None,
     };
     if let Some([when_true, when_false, mask]) = parts(left) {
-        return Some(choose(
+        return Some(logical_choice(
             &mask,
-            &comparison(relation, when_true, right.clone()),
-            &comparison(relation, when_false, right.clone()),
+            &signed_comparison(relation, when_true, right.clone()),
+            &signed_comparison(relation, when_false, right.clone()),
         ));
     }
     let [when_true, when_false, mask] = parts(right)?;
-    Some(choose(&mask, &comparison(relation, left.clone(), when_true), &comparison(relation, left.clone(), when_false)))
+    Some(logical_choice(
+        &mask,
+        &signed_comparison(relation, left.clone(), when_true),
+        &signed_comparison(relation, left.clone(), when_false),
+    ))
 }
 
 /// Builds a comparison of integers. If one variable remains after simplification, it is compared with a number.
@@ -304,9 +308,8 @@ fn compare_integers(relation: RelationalOperator, left: Formula, right: Formula)
     let Some(difference) = Linear::difference(&left, &right) else { return plain_comparison(left, right) };
     match difference.terms.as_slice() {
         [] => logical(relation.holds(Some(difference.constant.cmp(&0)))),
-        [(atom, factor)] => {
-            single(relation, atom, *factor, difference.constant).unwrap_or_else(|| plain_comparison(left, right))
-        }
+        [(atom, factor)] => solve_for_atom(relation, atom, *factor, difference.constant)
+            .unwrap_or_else(|| plain_comparison(left, right)),
         [(minuend, 1), (subtrahend, -1)] if difference.constant == 0 => {
             plain_comparison(minuend.clone(), subtrahend.clone())
         }
@@ -319,12 +322,12 @@ fn compare_integers(relation: RelationalOperator, left: Formula, right: Formula)
 }
 
 /// Solves the comparison of `factor * atom + constant` with 0 for `atom`.
-fn single(relation: RelationalOperator, atom: &Formula, factor: i64, constant: i64) -> Option<Formula> {
+fn solve_for_atom(relation: RelationalOperator, atom: &Formula, factor: i64, constant: i64) -> Option<Formula> {
     let relation = if factor < 0 { relation.reversed() } else { relation };
     let bound = constant.checked_neg()?;
     let (bound, factor) = if factor < 0 { (bound.checked_neg()?, factor.checked_neg()?) } else { (bound, factor) };
     let compare_with = |relation: RelationalOperator, bound: i64| {
-        within_kind(relation, atom, bound).unwrap_or_else(|| {
+        decide_by_range(relation, atom, bound).unwrap_or_else(|| {
             Formula::new(Kind::Compare(SignedRelation::plain(relation), atom.clone(), integer(bound)))
         })
     };
@@ -341,7 +344,7 @@ fn single(relation: RelationalOperator, atom: &Formula, factor: i64, constant: i
 
 /// Evaluates a comparison of `atom` with `bound` if the possible values of `atom` determine the result. For example,
 /// `size(a) >= 0` is always true.
-fn within_kind(relation: RelationalOperator, atom: &Formula, bound: i64) -> Option<Formula> {
+fn decide_by_range(relation: RelationalOperator, atom: &Formula, bound: i64) -> Option<Formula> {
     let is_variable = matches!(atom.kind(), Kind::Value(_) | Kind::Component(..) | Kind::Element(..) | Kind::Input(_));
     let is_extent = matches!(atom.kind(), Kind::Call(name, _) if matches!(&**name, "size" | "len" | "len_trim"));
     let (minimum, maximum) = match atom.type_() {
@@ -375,14 +378,14 @@ fn compare_reals(signed_relation: SignedRelation, left: Formula, right: Formula)
     if left == right && matches!(left.type_(), Type::Integer(_)) {
         return logical(signed_relation.holds(Some(std::cmp::Ordering::Equal)));
     }
-    if let (Kind::Negative(operand), Some(_)) = (left.kind(), number(&right)) {
+    if let (Kind::Negative(operand), Some(_)) = (left.kind(), numeric_value(&right)) {
         return compare_reals(reversed(signed_relation), operand.clone(), negative(right));
     }
-    if number(&right) == Some(0.0)
+    if numeric_value(&right) == Some(0.0)
         && let Kind::Arithmetic(operator @ (FormulaOperator::Add | FormulaOperator::Subtract), first, second) =
             left.kind()
     {
-        match (operator, number(first), number(second)) {
+        match (operator, numeric_value(first), numeric_value(second)) {
             (FormulaOperator::Add, _, Some(_)) => {
                 return compare_reals(signed_relation, first.clone(), negative(second.clone()));
             }
@@ -398,7 +401,7 @@ fn compare_reals(signed_relation: SignedRelation, left: Formula, right: Formula)
             _ => {}
         }
     }
-    let signed_relation = if signed_relation.relation.is_order() {
+    let signed_relation = if signed_relation.relation.is_ordering() {
         signed_relation
     } else {
         SignedRelation::plain(signed_relation.without_nan())

@@ -9,28 +9,28 @@ use super::relation::RelationalOperator;
 use super::substitute::substitute;
 
 /// The maximum number of characters that a rewritten condition lists.
-const MAX_LISTED: usize = 8;
+const MAX_LISTED_CHARACTERS: usize = 8;
 
 /// The maximum size of a condition whose tests of character codes are rewritten.
 const MAX_SIZE: u32 = 200;
 
 /// Rewrites each test of a character's code as a short list of the characters that pass or fail the test. This makes a
 /// case-insensitive comparison of letters readable.
-pub(super) fn with_characters(condition: &Formula) -> Formula {
-    if !condition.has_code() {
+pub(super) fn rewrite_character_codes(condition: &Formula) -> Formula {
+    if !condition.has_character_code() {
         return condition.clone();
     }
     substitute(condition, &mut |node| {
         if node.type_() != Type::Logical || node.rank() != 0 || limits::exceeds!(node.size(), MAX_SIZE) {
             return None;
         }
-        let character = only_character(node)?;
-        listed(node, &character)
+        let character = sole_tested_character(node)?;
+        as_character_list(node, &character)
     })
 }
 
 /// Returns the character whose code an expression computes: `c` for `iachar(c)`.
-fn code_of(node: &Formula) -> Option<&Formula> {
+fn character_of_code(node: &Formula) -> Option<&Formula> {
     match node.kind() {
         Kind::Call(name, arguments) if matches!(&**name, "ichar" | "iachar") => arguments.first(),
         _ => None,
@@ -38,11 +38,11 @@ fn code_of(node: &Formula) -> Option<&Formula> {
 }
 
 /// Returns the character whose code a condition tests, if the condition depends on nothing else.
-fn only_character(condition: &Formula) -> Option<Formula> {
+fn sole_tested_character(condition: &Formula) -> Option<Formula> {
     let mut character: Option<Formula> = None;
     let mut is_only = true;
     condition.any_node(&mut |node| {
-        if let Some(operand) = code_of(node) {
+        if let Some(operand) = character_of_code(node) {
             is_only &= character.as_ref().is_none_or(|previous_character| previous_character == operand);
             character = Some(operand.clone());
         }
@@ -53,21 +53,25 @@ fn only_character(condition: &Formula) -> Option<Formula> {
     let character = character.filter(|character| is_variable(character) && is_only)?;
     let rest = substitute(condition, &mut |node| (*node == character).then(|| build::text("")));
     let has_others = rest.any_node(&mut |node| {
-        matches!(node.kind(), Kind::Value(_) | Kind::Input(_) | Kind::Unknown(_) | Kind::Bound(_))
+        matches!(node.kind(), Kind::Value(_) | Kind::Input(_) | Kind::Unknown(_) | Kind::BoundVariable(_))
     });
     (!has_others).then_some(character)
 }
 
 /// Rewrites a condition on one character as the list of characters for which it holds, or for which it fails.
-fn listed(condition: &Formula, character: &Formula) -> Option<Formula> {
+fn as_character_list(condition: &Formula, character: &Formula) -> Option<Formula> {
     let mut satisfying_codes = Vec::new();
     let mut failing = Vec::new();
     for code in 0..=255_u8 {
-        if value(condition, character, code)? != 0 { satisfying_codes.push(code) } else { failing.push(code) }
+        if evaluate_for_code(condition, character, code)? != 0 {
+            satisfying_codes.push(code)
+        } else {
+            failing.push(code)
+        }
     }
     let list = |codes: &[u8], relation: RelationalOperator| -> Option<Vec<Formula>> {
         let is_written = |code: &u8| code.is_ascii_graphic() || *code == b' ';
-        if codes.len() > MAX_LISTED || !codes.iter().all(is_written) {
+        if codes.len() > MAX_LISTED_CHARACTERS || !codes.iter().all(is_written) {
             return None;
         }
         let text = |code: &u8| build::text(&char::from(*code).to_string());
@@ -80,8 +84,8 @@ fn listed(condition: &Formula, character: &Formula) -> Option<Formula> {
 
 /// Evaluates an integer or logical expression (1 for true) when `character` has the given code. It runs 256 times per
 /// condition, so it computes directly and builds no formulas.
-fn value(formula: &Formula, character: &Formula, code: u8) -> Option<i64> {
-    let evaluate = |part: &Formula| value(part, character, code);
+fn evaluate_for_code(formula: &Formula, character: &Formula, code: u8) -> Option<i64> {
+    let evaluate = |part: &Formula| evaluate_for_code(part, character, code);
     let is_integer = |part: &Formula| matches!(part.type_(), Type::Integer(_));
     match formula.kind() {
         Kind::Integer(value) => Some(*value),
@@ -100,10 +104,10 @@ fn value(formula: &Formula, character: &Formula, code: u8) -> Option<i64> {
         {
             Some(comparison.holds(Some(code.cmp(literal_code))).into())
         }
-        _ if code_of(formula) == Some(character) => Some(code.into()),
+        _ if character_of_code(formula) == Some(character) => Some(code.into()),
         _ => {
             let folded_formula = substitute(formula, &mut |node| {
-                if code_of(node) == Some(character) {
+                if character_of_code(node) == Some(character) {
                     return Some(build::integer(code.into()));
                 }
                 (node == character).then(|| build::text(&char::from(code.min(0x80)).to_string()))

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use camfort_source::limits;
 
-use super::build::{arithmetic, call, compare, integer, logical, order};
+use super::build::{arithmetic, call, compare, constant_ordering, integer, logical};
 use super::formula::{Formula, FormulaOperator, Kind, QuantifiedRange, Type};
 use super::linear::Linear;
 use super::relation::{RelationalOperator, SignedRelation};
@@ -29,7 +29,7 @@ pub fn not(condition: &Formula) -> Formula {
             Formula::new(Kind::Compare(complement(*relation, left, right), left.clone(), right.clone()))
         }
         // `equivalent` would find nothing to simplify, and its own call of `not` would double the work at each level.
-        Kind::Equivalent(left, right) => Formula::new(match (is_plain(left), is_plain(right)) {
+        Kind::Equivalent(left, right) => Formula::new(match (is_atomic(left), is_atomic(right)) {
             (true, false) => Kind::Equivalent(left.clone(), not(right)),
             _ => Kind::Equivalent(not(left), right.clone()),
         }),
@@ -43,7 +43,7 @@ pub fn not(condition: &Formula) -> Formula {
 /// Returns the comparison that is true exactly when the given one is false.
 fn complement(signed_relation: SignedRelation, left: &Formula, right: &Formula) -> SignedRelation {
     let is_real = |side: &Formula| matches!(side.type_(), Type::Real(_));
-    if signed_relation.relation.is_order() && (is_real(left) || is_real(right)) {
+    if signed_relation.relation.is_ordering() && (is_real(left) || is_real(right)) {
         SignedRelation { is_negated: !signed_relation.is_negated, ..signed_relation }
     } else {
         SignedRelation::plain(signed_relation.without_nan().complement())
@@ -51,7 +51,7 @@ fn complement(signed_relation: SignedRelation, left: &Formula, right: &Formula) 
 }
 
 /// Returns whether a condition is atomic, like a logical variable: neither a comparison nor a logical operation.
-fn is_plain(formula: &Formula) -> bool {
+fn is_atomic(formula: &Formula) -> bool {
     !matches!(formula.kind(), Kind::Compare(..) | Kind::Not(_) | Kind::All(_) | Kind::Any(_) | Kind::Equivalent(..))
 }
 
@@ -85,13 +85,13 @@ pub(super) fn entails(
     if left == right {
         return premise_sign == conclusion_sign;
     }
-    if !left.may_concern(right) {
+    if !left.may_be_related(right) {
         return false;
     }
     if limits::exceeds!(u64::from(left.size()) * u64::from(right.size()), MAX_PAIR) {
         return premise_sign != conclusion_sign && is_negation(left, right);
     }
-    match (junction(premise), junction(conclusion)) {
+    match (split_junction(premise), split_junction(conclusion)) {
         (_, Some((true, parts))) => parts.iter().all(|part| entails(premise, (part, conclusion_sign))),
         (Some((false, parts)), _) => parts.iter().all(|part| entails((part, premise_sign), conclusion)),
         (Some((true, parts)), _) if parts.iter().any(|part| entails((part, premise_sign), conclusion)) => true,
@@ -101,7 +101,7 @@ pub(super) fn entails(
 }
 
 /// Splits a signed conjunction or disjunction into its operands. The flag is `true` for a conjunction.
-fn junction((formula, truth): SignedCondition<'_>) -> Option<(bool, &[Formula])> {
+fn split_junction((formula, truth): SignedCondition<'_>) -> Option<(bool, &[Formula])> {
     match formula.kind() {
         Kind::All(parts) => Some((truth, parts)),
         Kind::Any(parts) => Some((!truth, parts)),
@@ -144,9 +144,9 @@ fn is_narrower(
     let conclusion_relation =
         if conclusion_sign { *conclusion_relation } else { complement(*conclusion_relation, right, limit) };
     if let (Some(bound), Some(limit), Type::Integer(_)) = (bound.as_integer(), limit.as_integer(), left.type_()) {
-        let (premise_operator, bound) = closed(premise_relation.without_nan(), bound);
-        let (conclusion_operator, limit) = closed(conclusion_relation.without_nan(), limit);
-        return narrows(
+        let (premise_operator, bound) = inclusive_bound(premise_relation.without_nan(), bound);
+        let (conclusion_operator, limit) = inclusive_bound(conclusion_relation.without_nan(), limit);
+        return comparison_implies(
             SignedRelation::plain(premise_operator),
             SignedRelation::plain(conclusion_operator),
             bound.cmp(&limit),
@@ -154,11 +154,12 @@ fn is_narrower(
         );
     }
     let is_total = matches!(left.type_(), Type::Integer(_) | Type::Character(_));
-    order(bound, limit).is_some_and(|order| narrows(premise_relation, conclusion_relation, order, is_total))
+    constant_ordering(bound, limit)
+        .is_some_and(|order| comparison_implies(premise_relation, conclusion_relation, order, is_total))
 }
 
 /// Makes the bound of an integer comparison inclusive: `i < 5` becomes `i <= 4`.
-fn closed(relation: RelationalOperator, bound: i64) -> (RelationalOperator, i64) {
+fn inclusive_bound(relation: RelationalOperator, bound: i64) -> (RelationalOperator, i64) {
     match relation {
         RelationalOperator::Less => (RelationalOperator::LessEqual, bound.saturating_sub(1)),
         RelationalOperator::Greater => (RelationalOperator::GreaterEqual, bound.saturating_add(1)),
@@ -171,7 +172,7 @@ fn closed(relation: RelationalOperator, bound: i64) -> (RelationalOperator, i64)
 
 /// Merges two comparisons of the same value with the same number: `x >= c` and `x /= c` gives `x > c`, and `x < c` or
 /// `x == c` gives `x <= c`.
-fn fused(is_conjunction: bool, first_comparison: &Formula, second_comparison: &Formula) -> Option<Formula> {
+fn merge_comparisons(is_conjunction: bool, first_comparison: &Formula, second_comparison: &Formula) -> Option<Formula> {
     let (Kind::Compare(first, left, bound), Kind::Compare(second, right, limit)) =
         (first_comparison.kind(), second_comparison.kind())
     else {
@@ -197,7 +198,12 @@ fn fused(is_conjunction: bool, first_comparison: &Formula, second_comparison: &F
 /// Returns whether a comparison of some value `x` with a constant `a` implies a comparison of `x` with a constant `b`.
 /// `premise` and `conclusion` are the two operators, and `order` is the ordering of `a` and `b`. `is_total` means that NaN
 /// cannot occur.
-fn narrows(premise: SignedRelation, conclusion: SignedRelation, order: std::cmp::Ordering, is_total: bool) -> bool {
+fn comparison_implies(
+    premise: SignedRelation,
+    conclusion: SignedRelation,
+    order: std::cmp::Ordering,
+    is_total: bool,
+) -> bool {
     use std::cmp::Ordering::{Equal, Greater, Less};
     // For NaN, the first comparison must not hold unless the second does.
     let holds_for_nan = |relation: SignedRelation| relation.holds(None);
@@ -234,15 +240,15 @@ fn narrows(premise: SignedRelation, conclusion: SignedRelation, order: std::cmp:
 
 /// Builds the conjunction of `parts`.
 pub fn all(parts: impl IntoIterator<Item = Formula>) -> Formula {
-    connect(true, parts)
+    build_junction(true, parts)
 }
 
 /// Builds the disjunction of `parts`.
 pub fn any(parts: impl IntoIterator<Item = Formula>) -> Formula {
-    connect(false, parts)
+    build_junction(false, parts)
 }
 
-fn connect(is_conjunction: bool, parts: impl IntoIterator<Item = Formula>) -> Formula {
+fn build_junction(is_conjunction: bool, parts: impl IntoIterator<Item = Formula>) -> Formula {
     let mut flat: Vec<Formula> = Vec::new();
     for part in parts {
         match part.kind() {
@@ -254,7 +260,7 @@ fn connect(is_conjunction: bool, parts: impl IntoIterator<Item = Formula>) -> Fo
         }
     }
     if flat.len() > 1 && !limits::exceeds!(flat.len(), MAX_COMPARED) {
-        flat = match reduced(is_conjunction, flat) {
+        flat = match without_redundant_operands(is_conjunction, flat) {
             Some(flat) => flat,
             None => return logical(!is_conjunction),
         };
@@ -271,12 +277,12 @@ fn connect(is_conjunction: bool, parts: impl IntoIterator<Item = Formula>) -> Fo
 
 /// Drops the redundant operands of a conjunction (`is_conjunction`) or disjunction. Returns `None` if two operands determine
 /// the result, as in `a and not a`.
-fn reduced(is_conjunction: bool, parts: Vec<Formula>) -> Option<Vec<Formula>> {
+fn without_redundant_operands(is_conjunction: bool, parts: Vec<Formula>) -> Option<Vec<Formula>> {
     if Formula::are_unrelated(&parts) {
         return Some(parts);
     }
     let decide = |first: &Formula, second: &Formula| {
-        first.may_concern(second)
+        first.may_be_related(second)
             && if is_conjunction {
                 entails((first, true), (second, false))
             } else {
@@ -286,18 +292,19 @@ fn reduced(is_conjunction: bool, parts: Vec<Formula>) -> Option<Vec<Formula>> {
     // `a` and (`not a` or `b`) is `a` and `b`; dually.
     let mut shortened: Option<Vec<Formula>> = None;
     for (position, part) in parts.iter().enumerate() {
-        let Some((false, inner)) = junction((part, is_conjunction)) else { continue };
+        let Some((false, inner)) = split_junction((part, is_conjunction)) else { continue };
         let is_decided = |operand: &Formula| {
             parts[..position].iter().chain(&parts[position + 1..]).any(|sibling| decide(operand, sibling))
         };
         if inner.iter().any(is_decided) {
             let remaining_operands: Vec<Formula> =
                 inner.iter().filter(|operand| !is_decided(operand)).cloned().collect();
-            shortened.get_or_insert_with(|| parts.clone())[position] = connect(!is_conjunction, remaining_operands);
+            shortened.get_or_insert_with(|| parts.clone())[position] =
+                build_junction(!is_conjunction, remaining_operands);
         }
     }
     if let Some(shortened) = shortened {
-        let simplified_formula = connect(is_conjunction, shortened);
+        let simplified_formula = build_junction(is_conjunction, shortened);
         return match simplified_formula.kind() {
             Kind::Logical(value) if *value != is_conjunction => None,
             Kind::Logical(_) => Some(Vec::new()),
@@ -308,13 +315,13 @@ fn reduced(is_conjunction: bool, parts: Vec<Formula>) -> Option<Vec<Formula>> {
     }
     for (position, part) in parts.iter().enumerate() {
         let pair = parts[..position].iter().enumerate().find_map(|(earlier_position, earlier_part)| {
-            Some((earlier_position, fused(is_conjunction, earlier_part, part)?))
+            Some((earlier_position, merge_comparisons(is_conjunction, earlier_part, part)?))
         });
         if let Some((earlier_position, fused_comparison)) = pair {
             let mut left = parts.clone();
             left.remove(position);
             left[earlier_position] = fused_comparison;
-            return reduced(is_conjunction, left);
+            return without_redundant_operands(is_conjunction, left);
         }
     }
     let mut essential_parts: Vec<Formula> = Vec::with_capacity(parts.len());
@@ -327,9 +334,10 @@ fn reduced(is_conjunction: bool, parts: Vec<Formula>) -> Option<Vec<Formula>> {
         let is_covered = parts.iter().enumerate().any(|(candidate_position, formula)| {
             // If two parts imply each other, the first one stays.
             candidate_position != position
-                && formula.may_concern(part)
+                && formula.may_be_related(part)
                 && subsumes(formula)
-                && (candidate_position < position || formula != part && !mutual(is_conjunction, formula, part))
+                && (candidate_position < position
+                    || formula != part && !is_mutually_subsuming(is_conjunction, formula, part))
         });
         if !is_covered {
             essential_parts.push(part.clone());
@@ -339,7 +347,7 @@ fn reduced(is_conjunction: bool, parts: Vec<Formula>) -> Option<Vec<Formula>> {
 }
 
 /// Returns whether two conditions subsume each other, given that the first subsumes the second.
-fn mutual(is_conjunction: bool, formula: &Formula, part: &Formula) -> bool {
+fn is_mutually_subsuming(is_conjunction: bool, formula: &Formula, part: &Formula) -> bool {
     if is_conjunction { implies(part, formula) } else { implies(formula, part) }
 }
 
@@ -347,7 +355,7 @@ fn mutual(is_conjunction: bool, formula: &Formula, part: &Formula) -> bool {
 /// first value, last value and step.
 pub fn for_all(variable: &Formula, name: &str, range: [Formula; 3], body: &Formula) -> Formula {
     let [first, last, step] = &range;
-    let is_empty = || not(&runs(first, last, step));
+    let is_empty = || not(&loop_runs(first, last, step));
     let uses_counter = |part: &Formula| part.contains(variable);
     if !uses_counter(body) {
         return any([is_empty(), body.clone()]);
@@ -362,23 +370,23 @@ pub fn for_all(variable: &Formula, name: &str, range: [Formula; 3], body: &Formu
             return any(outer.into_iter().chain([for_all(variable, name, range.clone(), &any(inner))]));
         }
         Kind::Compare(relation, left, right) => {
-            if let Some(worst_value) = worst(variable, relation.without_nan(), left, right, &range) {
+            if let Some(worst_value) = worst_case_counter(variable, relation.without_nan(), left, right, &range) {
                 return any([is_empty(), replace(body, variable, &worst_value)]);
             }
         }
         _ => {}
     }
-    let number = body.deepest_quantifier() + 1;
-    let body = replace(body, variable, &Formula::new(Kind::Bound(number)));
+    let number = body.max_quantifier_id() + 1;
+    let body = replace(body, variable, &Formula::new(Kind::BoundVariable(number)));
     if body.is_logical(true) {
         return body;
     }
     let [first, last, step] = range;
-    Formula::new(Kind::ForAll(Arc::new(QuantifiedRange { number, name: Arc::from(name), first, last, step }), body))
+    Formula::new(Kind::ForAll(Arc::new(QuantifiedRange { id: number, name: Arc::from(name), first, last, step }), body))
 }
 
 /// Builds the condition that a DO loop with these bounds runs at least once.
-pub(super) fn runs(first: &Formula, last: &Formula, step: &Formula) -> Formula {
+pub(super) fn loop_runs(first: &Formula, last: &Formula, step: &Formula) -> Formula {
     match step.as_integer() {
         Some(1..) => compare(RelationalOperator::LessEqual, first.clone(), last.clone()),
         Some(_) => compare(RelationalOperator::GreaterEqual, first.clone(), last.clone()),
@@ -418,7 +426,7 @@ pub(super) fn last_value(first: &Formula, last: &Formula, step: &Formula) -> Opt
 
 /// Returns the value of a loop counter at which an integer inequality is hardest to satisfy. The inequality must be
 /// linear in the counter.
-fn worst(
+fn worst_case_counter(
     variable: &Formula,
     relation: RelationalOperator,
     left: &Formula,
@@ -427,7 +435,7 @@ fn worst(
 ) -> Option<Formula> {
     let [first, last, step] = range;
     let difference = Linear::difference(left, right)?;
-    let factor = difference.factor(variable);
+    let factor = difference.coefficient(variable);
     let is_in_other_atom = |atom: &Formula| atom != variable && atom.contains(variable);
     if factor == 0 || difference.terms.iter().any(|(atom, _)| is_in_other_atom(atom)) {
         return None;

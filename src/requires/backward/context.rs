@@ -11,11 +11,11 @@ use super::formula::{Formula, Kind};
 const MAX_SIZE: u32 = 500;
 
 /// Removes each unknown subcondition whose truth value follows from the rest of the condition.
-pub(super) fn without_undecisive(condition: &Formula) -> Formula {
+pub(super) fn without_implied_unknowns(condition: &Formula) -> Formula {
     if limits::exceeds!(condition.size(), MAX_SIZE) {
         condition.clone()
     } else {
-        within(condition, &Hypotheses::default())
+        simplify_under(condition, &Hypotheses::default())
     }
 }
 
@@ -25,7 +25,7 @@ struct Hypotheses(Vec<Formula>);
 
 impl Hypotheses {
     /// Returns a copy of these facts with `fact` added.
-    fn and(&self, fact: &Formula) -> Hypotheses {
+    fn with_fact(&self, fact: &Formula) -> Hypotheses {
         let mut hypotheses = self.clone();
         for conjunct in fact.conjuncts() {
             // Each occurrence of an unknown is the same value, but it decides nothing about known values.
@@ -33,12 +33,12 @@ impl Hypotheses {
                 hypotheses.0.push(conjunct.clone());
             }
         }
-        hypotheses.reduce();
+        hypotheses.prune_alternatives();
         hypotheses
     }
 
     /// Removes from each disjunctive fact the alternatives that the other facts rule out.
-    fn reduce(&mut self) {
+    fn prune_alternatives(&mut self) {
         for position in 0..self.0.len() {
             let Kind::Any(alternatives) = self.0[position].kind() else { continue };
             let is_ruled_out = |alternative: &&Formula| {
@@ -66,7 +66,7 @@ impl Hypotheses {
 }
 
 /// Simplifies a condition under the given facts.
-fn within(condition: &Formula, facts: &Hypotheses) -> Formula {
+fn simplify_under(condition: &Formula, facts: &Hypotheses) -> Formula {
     if let Some(truth) = facts.decide(condition) {
         return logical(truth);
     }
@@ -74,21 +74,21 @@ fn within(condition: &Formula, facts: &Hypotheses) -> Formula {
         return condition.clone();
     }
     match condition.kind() {
-        Kind::All(parts) => all(each(parts, facts, |part| part.clone())),
-        Kind::Any(parts) => any(each(parts, facts, not)),
+        Kind::All(parts) => all(simplify_each(parts, facts, |part| part.clone())),
+        Kind::Any(parts) => any(simplify_each(parts, facts, not)),
         _ => condition.clone(),
     }
 }
 
 /// Simplifies each part, assuming that `holds(other)` is true for every other part.
-fn each(parts: &[Formula], facts: &Hypotheses, assumption_from: impl Fn(&Formula) -> Formula) -> Vec<Formula> {
+fn simplify_each(parts: &[Formula], facts: &Hypotheses, assumption_from: impl Fn(&Formula) -> Formula) -> Vec<Formula> {
     let mut new_parts = parts.to_vec();
     for position in 0..new_parts.len() {
         if new_parts[position].has_unknown() {
             let siblings = new_parts.iter().enumerate().filter(|(index, _)| *index != position);
-            let hypotheses =
-                siblings.fold(facts.clone(), |hypotheses, (_, sibling)| hypotheses.and(&assumption_from(sibling)));
-            new_parts[position] = within(&new_parts[position], &hypotheses);
+            let hypotheses = siblings
+                .fold(facts.clone(), |hypotheses, (_, sibling)| hypotheses.with_fact(&assumption_from(sibling)));
+            new_parts[position] = simplify_under(&new_parts[position], &hypotheses);
         }
     }
     new_parts

@@ -8,13 +8,13 @@
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use camfort_math::symbolic::{self, Condition, SymbolicVariable, Term, constant, place_term};
+use camfort_math::symbolic::{self, Condition, SymbolicVariable, Term, constant, variable_term};
 use camfort_solve::DecisionProcedure;
 use camfort_solve::conditions::{ConditionSolver, SharedAnswers};
 use camfort_source::limits;
 use rustc_hash::FxHashMap;
 
-use super::build::number;
+use super::build::numeric_value;
 use super::formula::{Formula, FormulaOperator, Kind, Type};
 use super::relation::{RelationalOperator, SignedRelation};
 
@@ -26,40 +26,40 @@ const MAX_SIZE: u32 = 400;
 pub(super) struct Decider {
     solver: RefCell<ConditionSolver>,
     /// The cached answer for each formula that has been decided.
-    known: RefCell<FxHashMap<Formula, Option<bool>>>,
+    cache: RefCell<FxHashMap<Formula, Option<bool>>>,
 }
 
 impl Decider {
     /// Creates a solver that uses the given decision procedure. `answers` is the cache that all files share.
     pub(super) fn new(procedure: DecisionProcedure, answers: &Arc<SharedAnswers>) -> Self {
         let solver = ConditionSolver::new(procedure, Arc::clone(answers));
-        Decider { solver: RefCell::new(solver), known: RefCell::default() }
+        Decider { solver: RefCell::new(solver), cache: RefCell::default() }
     }
 
     /// Returns whether a condition is proved to be unsatisfiable.
-    pub(super) fn is_impossible(&self, formula: &Formula) -> bool {
-        self.answer(formula) == Some(false)
+    pub(super) fn is_unsatisfiable(&self, formula: &Formula) -> bool {
+        self.satisfiability(formula) == Some(false)
     }
 
     /// Returns whether a condition is proved to be satisfiable.
-    pub(super) fn is_possible(&self, formula: &Formula) -> bool {
-        self.answer(formula) == Some(true)
+    pub(super) fn is_satisfiable(&self, formula: &Formula) -> bool {
+        self.satisfiability(formula) == Some(true)
     }
 
-    fn answer(&self, formula: &Formula) -> Option<bool> {
+    fn satisfiability(&self, formula: &Formula) -> Option<bool> {
         if let Kind::Logical(value) = formula.kind() {
             return Some(*value);
         }
         if limits::exceeds!(formula.size(), MAX_SIZE) {
             return None;
         }
-        if let Some(cached_answer) = self.known.borrow().get(formula) {
+        if let Some(cached_answer) = self.cache.borrow().get(formula) {
             return *cached_answer;
         }
         let mut encoding = Encoding::new(formula);
         let condition = encoding.condition(formula, true);
         let answer = self.solver.borrow_mut().can_hold(&[condition]);
-        self.known.borrow_mut().insert(formula.clone(), answer);
+        self.cache.borrow_mut().insert(formula.clone(), answer);
         answer
     }
 }
@@ -67,11 +67,11 @@ impl Decider {
 /// The mapping from parts of a formula to symbolic variables.
 #[derive(Default)]
 struct Encoding {
-    places: FxHashMap<Formula, SymbolicVariable>,
+    variables: FxHashMap<Formula, SymbolicVariable>,
     /// The index of each string literal that occurs in a comparison.
-    texts: FxHashMap<Formula, i64>,
+    string_indices: FxHashMap<Formula, i64>,
     /// The constants that each real expression is compared with, in order.
-    numbers: FxHashMap<Formula, Vec<f64>>,
+    compared_constants: FxHashMap<Formula, Vec<f64>>,
 }
 
 impl Encoding {
@@ -79,25 +79,25 @@ impl Encoding {
         let mut encoding = Encoding::default();
         formula.any_node(&mut |node| {
             if let Kind::Compare(_, left, right) = node.kind()
-                && !is_integer(left, right)
-                && let Some(value) = number(right)
+                && !is_integer_comparison(left, right)
+                && let Some(value) = numeric_value(right)
             {
-                let constants = encoding.numbers.entry(left.clone()).or_default();
+                let constants = encoding.compared_constants.entry(left.clone()).or_default();
                 if !constants.contains(&value) {
                     constants.push(value);
                 }
             }
             false
         });
-        for numbers in encoding.numbers.values_mut() {
+        for numbers in encoding.compared_constants.values_mut() {
             numbers.sort_by(f64::total_cmp);
         }
         encoding
     }
 
-    fn place(&mut self, formula: &Formula) -> SymbolicVariable {
-        let next = SymbolicVariable(u32::try_from(self.places.len()).unwrap_or(u32::MAX));
-        *self.places.entry(formula.clone()).or_insert(next)
+    fn symbolic_variable(&mut self, formula: &Formula) -> SymbolicVariable {
+        let next = SymbolicVariable(u32::try_from(self.variables.len()).unwrap_or(u32::MAX));
+        *self.variables.entry(formula.clone()).or_insert(next)
     }
 
     /// Encodes a formula, or its negation, as a condition for the solver.
@@ -117,39 +117,39 @@ impl Encoding {
                 Condition::any([Condition::all(true_case), Condition::all(false_case)])
             }
             Kind::Compare(relation, left, right) if left.rank() == 0 && right.rank() == 0 => {
-                let comparison = self.compare(*relation, left, right);
-                let condition = comparison.unwrap_or_else(|| self.truth(formula));
+                let comparison = self.comparison(*relation, left, right);
+                let condition = comparison.unwrap_or_else(|| self.atomic_condition(formula));
                 if polarity { condition } else { condition.not() }
             }
             _ => {
-                let condition = self.truth(formula);
+                let condition = self.atomic_condition(formula);
                 if polarity { condition } else { condition.not() }
             }
         }
     }
 
-    fn truth(&mut self, formula: &Formula) -> Condition {
-        Condition::Logical(self.place(formula), true)
+    fn atomic_condition(&mut self, formula: &Formula) -> Condition {
+        Condition::Logical(self.symbolic_variable(formula), true)
     }
 
-    fn compare(&mut self, signed_relation: SignedRelation, left: &Formula, right: &Formula) -> Option<Condition> {
-        if is_integer(left, right) {
+    fn comparison(&mut self, signed_relation: SignedRelation, left: &Formula, right: &Formula) -> Option<Condition> {
+        if is_integer_comparison(left, right) {
             let (left, right) = (self.term(left)?, self.term(right)?);
-            return relation(signed_relation.without_nan(), &left, &right);
+            return compare_terms(signed_relation.without_nan(), &left, &right);
         }
         if let (Kind::Text(_), relation @ (RelationalOperator::Equal | RelationalOperator::NotEqual)) =
             (right.kind(), signed_relation.without_nan())
         {
-            let next = i64::try_from(self.texts.len()).ok()?;
-            let code = *self.texts.entry(right.clone()).or_insert(next);
-            return self::relation(relation, &place_term(self.place(left)), &constant(code));
+            let next = i64::try_from(self.string_indices.len()).ok()?;
+            let code = *self.string_indices.entry(right.clone()).or_insert(next);
+            return self::compare_terms(relation, &variable_term(self.symbolic_variable(left)), &constant(code));
         }
-        if let Some(value) = number(right) {
-            let position = self.numbers.get(left)?.iter().position(|candidate| *candidate == value)?;
+        if let Some(value) = numeric_value(right) {
+            let position = self.compared_constants.get(left)?.iter().position(|candidate| *candidate == value)?;
             let point = i64::try_from(2 * position + 1).ok()?;
-            let variable = place_term(self.place(left));
+            let variable = variable_term(self.symbolic_variable(left));
             let is_number = Condition::at_most(&constant(0), &variable)?;
-            let comparison = relation(signed_relation.relation, &variable, &constant(point))?;
+            let comparison = compare_terms(signed_relation.relation, &variable, &constant(point))?;
             let condition = match signed_relation.relation {
                 RelationalOperator::NotEqual => comparison,
                 _ => Condition::all([is_number, comparison]),
@@ -167,7 +167,7 @@ impl Encoding {
             (signed_relation, left, right)
         };
         let pair = Formula::new(Kind::Array(vec![left.clone(), right.clone()]));
-        let ordering = place_term(self.place(&pair));
+        let ordering = variable_term(self.symbolic_variable(&pair));
         let has_ordering = |value: i64| Condition::equal(&ordering, &constant(value));
         let condition = match signed_relation.relation {
             RelationalOperator::Equal => has_ordering(0)?,
@@ -191,7 +191,9 @@ impl Encoding {
                     FormulaOperator::Subtract => symbolic::difference(&left_term, &right_term),
                     FormulaOperator::Multiply => symbolic::product(&left_term, &right_term),
                     FormulaOperator::Divide => symbolic::quotient(&left_term, &right_term),
-                    FormulaOperator::Power | FormulaOperator::Concatenate => Some(place_term(self.place(formula))),
+                    FormulaOperator::Power | FormulaOperator::Concatenate => {
+                        Some(variable_term(self.symbolic_variable(formula)))
+                    }
                 }
             }
             Kind::Negative(operand) => self.term(operand)?.checked_mul(-1),
@@ -202,7 +204,7 @@ impl Encoding {
                         .iter()
                         .any(|argument| !matches!(argument.type_(), Type::Integer(_)) || argument.rank() != 0)
                 {
-                    return Some(place_term(self.place(formula)));
+                    return Some(variable_term(self.symbolic_variable(formula)));
                 }
                 let terms: Vec<Term> = arguments.iter().map(|argument| self.term(argument)).collect::<Option<_>>()?;
                 match (&**name, terms.as_slice()) {
@@ -214,16 +216,16 @@ impl Encoding {
                     _ => None,
                 }
             }
-            _ => Some(place_term(self.place(formula))),
+            _ => Some(variable_term(self.symbolic_variable(formula))),
         }
     }
 }
 
-fn is_integer(left: &Formula, right: &Formula) -> bool {
+fn is_integer_comparison(left: &Formula, right: &Formula) -> bool {
     matches!((left.type_(), right.type_()), (Type::Integer(_), Type::Integer(_)))
 }
 
-fn relation(relation: RelationalOperator, left: &Term, right: &Term) -> Option<Condition> {
+fn compare_terms(relation: RelationalOperator, left: &Term, right: &Term) -> Option<Condition> {
     match relation {
         RelationalOperator::Equal => Condition::equal(left, right),
         RelationalOperator::NotEqual => Condition::equal(left, right).map(|equal| equal.not()),

@@ -17,36 +17,36 @@ pub(super) fn declared_contract(unit: &BackwardUnit<'_>) -> ProcedureContract {
     let dummies = subprogram.dummies.iter().zip(&unit.variables.dummies);
     let mut procedure = ProcedureContract {
         name: unit.tree.names.text(subprogram.name.name).to_owned(),
-        dummies: dummies.map(|(dummy, &symbol)| described_dummy(unit, dummy, symbol, &changed)).collect(),
-        changes_anything: unit.flow.effects.has_implicit_call(),
+        dummies: dummies.map(|(dummy, &symbol)| describe_dummy(unit, dummy, symbol, &changed)).collect(),
+        may_change_anything: unit.flow.effects.has_implicit_call(),
         ..ProcedureContract::default()
     };
     for &symbol in &changed {
         let root = unit.variables.root(symbol);
         if root.is_shared() {
-            procedure.changes.insert(root);
+            procedure.changed_variables.insert(root);
         } else {
             // Other units may know this storage under any name.
-            procedure.changes_anything |= unit.resolved.symbol(symbol).in_common;
+            procedure.may_change_anything |= unit.resolved.symbol(symbol).in_common;
         }
     }
     let unit_path = unit.tree.unit_path(unit.flow.unit);
     let is_nonlocal = |root: &&VariableRoot| !matches!(root, VariableRoot::Host(host, _) if **host == unit_path);
     for position in positions() {
         let calls = unit.changes.calls(unit.flow.statements[position]);
-        let contracts = || calls.iter().map(|callee| callee.procedure.as_ref());
-        procedure
-            .changes
-            .extend(contracts().flatten().flat_map(|contract| &contract.changes).filter(is_nonlocal).cloned());
-        let is_open =
-            calls.is_empty() || contracts().any(|contract| contract.is_none_or(|contract| contract.changes_anything));
-        procedure.changes_anything |= is_open && unit.changes.calls_at(position);
+        let contracts = || calls.iter().map(|callee| callee.contract.as_ref());
+        procedure.changed_variables.extend(
+            contracts().flatten().flat_map(|contract| &contract.changed_variables).filter(is_nonlocal).cloned(),
+        );
+        let is_open = calls.is_empty()
+            || contracts().any(|contract| contract.is_none_or(|contract| contract.may_change_anything));
+        procedure.may_change_anything |= is_open && unit.changes.has_impure_call_at(position);
     }
     procedure
 }
 
 /// Describes a dummy argument. `changed` lists the variables that the statements of the unit may change.
-fn described_dummy(
+fn describe_dummy(
     unit: &BackwardUnit<'_>,
     dummy: &DummyArgument,
     symbol: Option<SymbolId>,
@@ -60,11 +60,11 @@ fn described_dummy(
         intent == Some(Intent::Out)
             || changed.contains(&symbol)
             || unit.resolved.symbol(symbol).is_volatile
-            || unit.changes.exposed.contains(&unit.variables.root(symbol))
+            || unit.changes.exposed_to_calls.contains(&unit.variables.root(symbol))
     };
     let is_changeable =
         variable.is_none_or(|variable| !variable.is_value && (intent != Some(Intent::In) || variable.is_pointer));
-    let first_dimension = symbol.and_then(|symbol| unit.variables.declared.spec(symbol)?.1.dimensions.first());
+    let first_dimension = symbol.and_then(|symbol| unit.variables.declared_arrays.spec(symbol)?.1.dimensions.first());
     let bounds = variable.and_then(|variable| variable.shape.as_ref()).map(|shape| &shape.bounds);
     CalleeDummy {
         name: name.unwrap_or("*").to_owned(),

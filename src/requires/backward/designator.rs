@@ -6,17 +6,17 @@ use super::inquiries::substitute_values;
 use super::relation::RelationalOperator;
 
 /// Returns the variable at the root of a designator: `a` for `a(i)%b`.
-pub fn base(designator: &Formula) -> Option<VariableRoot> {
+pub fn root_variable(designator: &Formula) -> Option<VariableRoot> {
     match designator.kind() {
         Kind::Value(variable) => Some(variable.root.clone()),
-        Kind::Component(parent, _) | Kind::Element(parent, _) | Kind::Substring(parent, ..) => base(parent),
+        Kind::Component(parent, _) | Kind::Element(parent, _) | Kind::Substring(parent, ..) => root_variable(parent),
         _ => None,
     }
 }
 
-/// Like [`base`], but returns `None` for a substring, which changes with its parent string.
-pub(super) fn variable_of(node: &Formula) -> Option<VariableRoot> {
-    if matches!(node.kind(), Kind::Substring(..)) { None } else { base(node) }
+/// Like [`root_variable`], but returns `None` for a substring, which changes with its parent string.
+pub(super) fn root_unless_substring(node: &Formula) -> Option<VariableRoot> {
+    if matches!(node.kind(), Kind::Substring(..)) { None } else { root_variable(node) }
 }
 
 /// The way in which a designator overlaps another designator, which a statement changes.
@@ -27,14 +27,14 @@ pub(super) enum Overlap {
     /// subscripts and components, and is empty if the designators are equal.
     Inside(Vec<Formula>),
     /// The two designators denote the same storage if this condition holds, and are otherwise disjoint.
-    If(Formula),
+    SameIf(Formula),
     /// The two designators may overlap.
     Partial,
 }
 
 /// Applies `change` to each reference to the variable `root` or to a part of it. Inquiries such as `size(a)` are
 /// unchanged.
-pub(super) fn change_variable(
+pub(super) fn substitute_variable(
     formula: &Formula,
     root: &VariableRoot,
     change: &mut dyn FnMut(&Formula) -> Option<Formula>,
@@ -46,12 +46,12 @@ pub(super) fn change_variable(
         if !node.may_mention(root) {
             return Some(node.clone());
         }
-        if variable_of(node).as_ref() == Some(root) { change(node) } else { None }
+        if root_unless_substring(node).as_ref() == Some(root) { change(node) } else { None }
     })
 }
 
 /// Returns the prefixes of a designator that end in a subscript list or a component: `a(i)` and `a(i)%b` for `a(i)%b`.
-pub(super) fn path(designator: &Formula) -> Vec<Formula> {
+pub(super) fn prefixes(designator: &Formula) -> Vec<Formula> {
     let mut steps = Vec::new();
     let mut prefix = designator.clone();
     while let Kind::Component(parent, _) | Kind::Element(parent, _) | Kind::Substring(parent, ..) = prefix.kind() {
@@ -65,10 +65,10 @@ pub(super) fn path(designator: &Formula) -> Vec<Formula> {
 
 /// Returns how the designator `part` overlaps the designator `changed`.
 pub(super) fn overlap(changed: &Formula, part: &Formula) -> Overlap {
-    if base(changed) != base(part) {
+    if root_variable(changed) != root_variable(part) {
         return Overlap::None;
     }
-    let (changed_path, part_path) = (path(changed), path(part));
+    let (changed_path, part_path) = (prefixes(changed), prefixes(part));
     let mut conditions = Vec::new();
     let mut is_partial = false;
     for (left, right) in changed_path.iter().zip(&part_path) {
@@ -78,7 +78,7 @@ pub(super) fn overlap(changed: &Formula, part: &Formula) -> Overlap {
                     return Overlap::None;
                 }
             }
-            (Kind::Element(_, left), Kind::Element(_, right)) => match same_subscripts(left, right) {
+            (Kind::Element(_, left), Kind::Element(_, right)) => match same_element_condition(left, right) {
                 Some(condition) if condition.is_logical(false) => return Overlap::None,
                 Some(condition) => conditions.push(condition),
                 None => is_partial = true,
@@ -97,11 +97,11 @@ pub(super) fn overlap(changed: &Formula, part: &Formula) -> Overlap {
     if condition.is_logical(true) {
         return Overlap::Inside(part_path[changed_path.len()..].to_vec());
     }
-    if changed_path.len() == part_path.len() { Overlap::If(condition) } else { Overlap::Partial }
+    if changed_path.len() == part_path.len() { Overlap::SameIf(condition) } else { Overlap::Partial }
 }
 
 /// Returns the condition under which two subscript lists select the same element, if it can be expressed.
-fn same_subscripts(left: &[FormulaSubscript], right: &[FormulaSubscript]) -> Option<Formula> {
+fn same_element_condition(left: &[FormulaSubscript], right: &[FormulaSubscript]) -> Option<Formula> {
     if left == right {
         return Some(build::logical(true));
     }
@@ -129,17 +129,17 @@ fn same_subscripts(left: &[FormulaSubscript], right: &[FormulaSubscript]) -> Opt
 
 /// Returns the value that an assignment gives to a part of its target: `y%b` for `x%b` after `x = y`. `steps` holds the
 /// subscripts and components that select the part, and `rank` is the rank of the target.
-pub(super) fn part_of(value: &Formula, steps: &[Formula], rank: u8) -> Option<Formula> {
+pub(super) fn assigned_part(value: &Formula, steps: &[Formula], rank: u8) -> Option<Formula> {
     let mut part = value.clone();
     for step in steps {
         part = match step.kind() {
             // A scalar is assigned to each element.
             Kind::Element(..) if part.rank() == 0 && rank > 0 => part,
-            Kind::Element(_, subscripts) if base(&part).is_some() => build::element(part, subscripts.clone()),
+            Kind::Element(_, subscripts) if root_variable(&part).is_some() => build::element(part, subscripts.clone()),
             Kind::Element(_, subscripts) if matches!(part.kind(), Kind::Array(_)) => {
                 build::element(part, subscripts.clone())
             }
-            Kind::Component(_, member) if base(&part).is_some() => build::component(part, member.clone()),
+            Kind::Component(_, member) if root_variable(&part).is_some() => build::component(part, member.clone()),
             _ => return None,
         };
     }

@@ -8,7 +8,7 @@ use super::build;
 use super::connect::{all, any, not};
 use super::failure::{Failures, NormalEnd};
 use super::formula::Formula;
-use super::procedure::Ends;
+use super::procedure::NormalStop;
 use super::unit::{BackwardUnit, Callee};
 
 /// Returns the statements of a unit that may end the program without a failure.
@@ -21,27 +21,28 @@ pub(super) fn normal_ends(unit: &BackwardUnit<'_>, failures: &Failures) -> Vec<N
         // The callee ends the program wherever it does not fail.
         let passes = || {
             let own_failure = failures.all.iter().find(|failure| {
-                failure.position == position && failure.is_in_action == is_in_action && failure.via.is_empty()
+                failure.position == position && failure.is_in_action == is_in_action && failure.call_chain.is_empty()
             });
             own_failure.map_or(build::logical(false), |failure| not(&failure.condition))
         };
         let mut add = |is_in_action, passes: Formula, stop_condition| {
             if !passes.is_logical(true) {
-                ends.push(NormalEnd { position, is_in_action, passes, stays: stop_condition });
+                ends.push(NormalEnd { position, is_in_action, continues_if: passes, no_return_if: stop_condition });
             }
         };
-        for callee in unit.changes.functions(id) {
-            if let Some(passes) = of_callee(unit, callee) {
+        for callee in unit.changes.function_references(id) {
+            if let Some(passes) = callee_continues(unit, callee) {
                 // The function need not be evaluated.
-                let passes = any([unit.unknowns.truth(id), passes]);
+                let passes = any([unit.unknowns.fresh_logical(id), passes]);
                 add(false, passes.clone(), Some(not(&passes)));
             }
         }
-        if let StatementKind::Stop { error: false, .. } = kind.executed() {
+        if let StatementKind::Stop { is_error_stop: false, .. } = kind.executed_statement() {
             add(is_in_action, passes(), None);
         } else if Termination::from_call(unit.tree, unit.resolved, id) == Some(Termination::Exit) {
             add(is_in_action, passes(), Some(build::logical(true)));
-        } else if let Some(passes) = unit.changes.subroutine(id).and_then(|callee| of_callee(unit, callee)) {
+        } else if let Some(passes) = unit.changes.subroutine_call(id).and_then(|callee| callee_continues(unit, callee))
+        {
             add(is_in_action, passes.clone(), Some(not(&passes)));
         }
     }
@@ -49,15 +50,15 @@ pub(super) fn normal_ends(unit: &BackwardUnit<'_>, failures: &Failures) -> Vec<N
 }
 
 /// Returns the condition under which a callee does not end the program, or `None` if the callee never ends the program.
-fn of_callee(unit: &BackwardUnit<'_>, callee: &Callee<'_>) -> Option<Formula> {
+fn callee_continues(unit: &BackwardUnit<'_>, callee: &Callee<'_>) -> Option<Formula> {
     let id = callee.site.statement;
-    match &callee.procedure.as_ref()?.ends {
-        Ends::Never => None,
-        Ends::Perhaps => Some(unit.unknowns.truth(id)),
-        Ends::Unless(condition) => {
+    match &callee.contract.as_ref()?.termination {
+        NormalStop::Never => None,
+        NormalStop::Possible => Some(unit.unknowns.fresh_logical(id)),
+        NormalStop::Unless(condition) => {
             let binding = unit.lowering.arguments_of(callee)?;
-            let bound = binding.formula(condition);
-            Some(if binding.speaks_of_absent(&bound) { unit.unknowns.truth(id) } else { bound })
+            let bound = binding.translate(condition);
+            Some(if binding.mentions_absent_argument(&bound) { unit.unknowns.fresh_logical(id) } else { bound })
         }
     }
 }
@@ -65,19 +66,19 @@ fn of_callee(unit: &BackwardUnit<'_>, callee: &Callee<'_>) -> Option<Formula> {
 impl Failures {
     /// Weakens the precondition of a statement that may end the program, because the following code is then not
     /// reached.
-    pub(super) fn unless_ended(
+    pub(super) fn weaken_for_normal_end(
         &self,
         unit: &BackwardUnit<'_>,
         position: FlowPosition,
         precondition: Formula,
     ) -> Formula {
-        let first = self.ends.partition_point(|end| end.position < position);
+        let first = self.normal_ends.partition_point(|end| end.position < position);
         let mut weaker_precondition = precondition;
-        for end in self.ends[first..].iter().take_while(|end| end.position == position) {
+        for end in self.normal_ends[first..].iter().take_while(|end| end.position == position) {
             // If it fails anyway, the following code imposes no condition.
             let is_certain_failure =
                 self.certain.get(&position).is_some_and(|is_in_action| *is_in_action == end.is_in_action);
-            let Some(stop_condition) = end.stays.as_ref().filter(|_| !is_certain_failure) else { continue };
+            let Some(stop_condition) = end.no_return_if.as_ref().filter(|_| !is_certain_failure) else { continue };
             let id = unit.flow.statements[position];
             weaker_precondition = match &unit.tree.statements[id].kind {
                 // Do not lengthen an unknown condition with its guard.

@@ -11,22 +11,22 @@ use super::connect::{all, implies, not};
 use super::formula::{Formula, Kind, Type};
 use super::propagate::{BackwardAnalysis, Propagation};
 use super::results::known_choices;
-use super::substitute::are_same;
+use super::substitute::are_same_nodes;
 use super::unit::edge_conditions;
 
 /// The maximum size of a recorded fact.
-const MAX_SIZE: u32 = 5;
+const MAX_FACT_SIZE: u32 = 5;
 /// The maximum number of facts that are recorded for one block.
 const MAX_FACTS: usize = 12;
 
 /// The size up to which a formula is not simplified with facts from branch conditions.
-const SMALL: u32 = 12;
+const MAX_UNSIMPLIFIED_SIZE: u32 = 12;
 
 /// The facts on each outgoing edge of a block, paired with the edge's target block.
 type EdgeFacts = Vec<(BlockId, Vec<Formula>)>;
 
 /// Returns the reachable blocks in topological order, ignoring back edges.
-fn in_order(control: &ControlFlow) -> Vec<BlockId> {
+fn topological_order(control: &ControlFlow) -> Vec<BlockId> {
     let mut order: Vec<BlockId> = Vec::new();
     let mut visited_blocks = vec![false; control.blocks.len()];
     let mut pending = vec![(BlockId::new(0), false)];
@@ -47,20 +47,22 @@ fn in_order(control: &ControlFlow) -> Vec<BlockId> {
 /// Simplifies the disjunctions and MERGE calls in `formula`, assuming that `fact` holds. A plain conjunct stays even if
 /// `fact` implies it: other paths may need the same conjunct, and shared conjuncts are recognised only if they are
 /// identical.
-fn given(fact: &Formula, formula: &Formula) -> Formula {
-    if !fact.may_concern(formula) {
+fn simplify_assuming(fact: &Formula, formula: &Formula) -> Formula {
+    if !fact.may_be_related(formula) {
         return formula.clone();
     }
     match formula.kind() {
         Kind::Any(parts) if parts.iter().any(|part| implies(fact, part)) => logical(true),
         Kind::All(parts) => {
-            let new_parts: Vec<Formula> = parts.iter().map(|part| given(fact, part)).collect();
-            if are_same(&new_parts, parts) { formula.clone() } else { all(new_parts) }
+            let new_parts: Vec<Formula> = parts.iter().map(|part| simplify_assuming(fact, part)).collect();
+            if are_same_nodes(&new_parts, parts) { formula.clone() } else { all(new_parts) }
         }
         Kind::Call(name, parts) if &**name == "merge" && formula.rank() == 0 => match parts.as_slice() {
-            [when_true, _, mask] if implies(fact, mask) => given(fact, when_true),
-            [_, when_false, mask] if implies(fact, &not(mask)) => given(fact, when_false),
-            [when_true, when_false, mask] => merge(mask, &given(fact, when_true), &given(fact, when_false)),
+            [when_true, _, mask] if implies(fact, mask) => simplify_assuming(fact, when_true),
+            [_, when_false, mask] if implies(fact, &not(mask)) => simplify_assuming(fact, when_false),
+            [when_true, when_false, mask] => {
+                merge(mask, &simplify_assuming(fact, when_true), &simplify_assuming(fact, when_false))
+            }
             _ => formula.clone(),
         },
         _ => formula.clone(),
@@ -69,12 +71,12 @@ fn given(fact: &Formula, formula: &Formula) -> Formula {
 
 impl BackwardAnalysis<'_> {
     /// Returns the facts on entry to each block.
-    fn found_facts(&self) -> IndexVec<BlockId, Vec<Formula>> {
+    fn compute_facts(&self) -> IndexVec<BlockId, Vec<Formula>> {
         let control = &self.unit.flow.control;
         let mut entry_facts: IndexVec<BlockId, Vec<Formula>> = index_vec![Vec::new(); control.blocks.len()];
         // The facts on the outgoing edges of each visited block.
         let mut after: IndexVec<BlockId, EdgeFacts> = index_vec![Vec::new(); control.blocks.len()];
-        for block in in_order(control) {
+        for block in topological_order(control) {
             let mut common: Option<Vec<Formula>> = (block.index() == 0).then(Vec::new);
             let mut is_come_back_to = false;
             for before in control.predecessors(block) {
@@ -90,7 +92,7 @@ impl BackwardAnalysis<'_> {
             }
             let mut facts = common.unwrap_or_default();
             if is_come_back_to {
-                facts.retain(|fact| self.loop_keeps(block, fact));
+                facts.retain(|fact| self.loop_preserves(block, fact));
             }
             facts.truncate(MAX_FACTS);
             after[block] = self.facts_after(block, &facts);
@@ -102,7 +104,7 @@ impl BackwardAnalysis<'_> {
     /// Returns the facts on each outgoing edge of a block, given the facts `entry_facts` on entry to the block.
     fn facts_after(&self, block: BlockId, entry_facts: &[Formula]) -> EdgeFacts {
         let surviving_facts: Vec<Formula> =
-            entry_facts.iter().filter(|fact| self.keeps(block, fact)).cloned().collect();
+            entry_facts.iter().filter(|fact| self.block_preserves(block, fact)).cloned().collect();
         let control = &self.unit.flow.control;
         let last = control.blocks[block].last;
         let targets: Vec<BlockId> = control.successors(block).collect();
@@ -123,48 +125,50 @@ impl BackwardAnalysis<'_> {
     }
 
     /// Returns whether a fact that holds at the start of a block still holds at its end.
-    fn keeps(&self, block: BlockId, fact: &Formula) -> bool {
+    fn block_preserves(&self, block: BlockId, fact: &Formula) -> bool {
         let basic_block = self.unit.flow.control.blocks[block];
-        self.keep(basic_block.first.index()..basic_block.last.index() + 1, fact)
+        self.statements_preserve(basic_block.first.index()..basic_block.last.index() + 1, fact)
     }
 
     /// Returns whether a fact still holds after the statements at `positions`.
-    fn keep(&self, mut positions: Range<usize>, fact: &Formula) -> bool {
+    fn statements_preserve(&self, mut positions: Range<usize>, fact: &Formula) -> bool {
         positions.all(|position| {
             let position = FlowPosition::new(position);
-            let counter = self.unit.changes.counted_at(position).map(|symbol| self.unit.variables.root(symbol));
+            let counter = self.unit.changes.loop_variable_at(position).map(|symbol| self.unit.variables.root(symbol));
             !self.unit.statements.may_affect(position, fact) && counter.is_none_or(|root| !fact.may_mention(&root))
         })
     }
 
     /// Returns whether the loop with this header preserves a fact in every iteration.
-    fn loop_keeps(&self, header: BlockId, fact: &Formula) -> bool {
+    fn loop_preserves(&self, header: BlockId, fact: &Formula) -> bool {
         let Some(blocks) = self.loops.blocks(header) else { return false };
-        blocks.ones().all(|block| self.keeps(BlockId::new(block), fact))
+        blocks.ones().all(|block| self.block_preserves(BlockId::new(block), fact))
     }
 }
 
 impl Propagation<'_> {
     /// Simplifies the precondition of a statement with the facts on entry to its block. If `precondition` is a non-logical
     /// value instead of a condition, also replaces its partly unknown alternatives with one unknown value.
-    pub(super) fn reduced(&self, position: FlowPosition, mut precondition: Formula) -> Formula {
-        if precondition.size() <= SMALL {
+    pub(super) fn simplify_with_facts(&self, position: FlowPosition, mut precondition: Formula) -> Formula {
+        if precondition.size() <= MAX_UNSIMPLIFIED_SIZE {
             return precondition;
         }
-        let control = &self.of.unit.flow.control;
+        let control = &self.analysis.unit.flow.control;
         let block = control.block_of[position];
         let before = control.blocks[block].first.index()..position.index();
-        for fact in &self.of.facts.get_or_init(|| self.of.found_facts())[block] {
-            let simplified_precondition = given(fact, &precondition);
-            if !simplified_precondition.is_same(&precondition) && self.of.keep(before.clone(), fact) {
+        for fact in &self.analysis.facts.get_or_init(|| self.analysis.compute_facts())[block] {
+            let simplified_precondition = simplify_assuming(fact, &precondition);
+            if !simplified_precondition.is_same_node(&precondition)
+                && self.analysis.statements_preserve(before.clone(), fact)
+            {
                 precondition = simplified_precondition;
             }
         }
-        if self.question.at.is_some() || precondition.type_() == Type::Logical {
+        if self.goal.target.is_some() || precondition.type_() == Type::Logical {
             return precondition;
         }
         known_choices(&precondition, &|part| {
-            if self.is_arbitrary(part) { part.clone() } else { self.unknown_value(position) }
+            if self.is_failure_placeholder(part) { part.clone() } else { self.unknown_value(position) }
         })
     }
 }
@@ -174,5 +178,9 @@ impl Propagation<'_> {
 fn is_simple(fact: &Formula) -> bool {
     let is_complex = &mut |node: &Formula| matches!(node.kind(), Kind::Call(..) | Kind::Input(_) | Kind::ForAll(..));
     let is_condition = matches!(fact.kind(), Kind::Compare(..) | Kind::Value(_) | Kind::Not(_));
-    is_condition && fact.size() <= MAX_SIZE && fact.rank() == 0 && !fact.has_unknown() && !fact.any_node(is_complex)
+    is_condition
+        && fact.size() <= MAX_FACT_SIZE
+        && fact.rank() == 0
+        && !fact.has_unknown()
+        && !fact.any_node(is_complex)
 }

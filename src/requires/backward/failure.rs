@@ -4,7 +4,7 @@ use camfort_semantics::flow::FlowPosition;
 use rustc_hash::FxHashMap;
 
 use super::formula::{Formula, SourceLocation};
-use super::procedure::{GivenUp, Requirement, Undecided};
+use super::procedure::{Requirement, Undecided, UndecidedReason};
 
 /// A point where the program may fail, with the condition that must hold there to avoid the failure.
 #[derive(Clone, Debug)]
@@ -16,26 +16,31 @@ pub(super) struct Failure {
     /// The condition that avoids the failure, in terms of the values at the statement.
     pub condition: Formula,
     /// The location of the failure.
-    pub at: SourceLocation,
+    pub location: SourceLocation,
     /// The message that the program prints when it fails.
     pub message: Option<String>,
     /// The calls that lead to the failure, outermost first.
-    pub via: Vec<SourceLocation>,
+    pub call_chain: Vec<SourceLocation>,
     /// Whether the failure is in a callee whose name several procedures of the project share. The program may then call
     /// a different procedure.
-    pub is_one_of_several: bool,
+    pub has_ambiguous_callee: bool,
 }
 
 impl Failure {
     /// Builds the requirement that `condition` holds, with this failure's location and message.
     pub(super) fn requirement(&self, condition: Formula) -> Requirement {
-        let Failure { at: location, message, via: call_chain, is_one_of_several, .. } = self.clone();
-        Requirement { condition, at: location, message, via: call_chain, is_one_of_several }
+        let Failure { location, message, call_chain, has_ambiguous_callee: is_one_of_several, .. } = self.clone();
+        Requirement { condition, location, message, call_chain, has_ambiguous_callee: is_one_of_several }
     }
 
     /// Converts this failure to an `Undecided` entry, which has a reason in place of the condition.
-    pub(super) fn undecided(&self, reason: GivenUp) -> Undecided {
-        Undecided { at: self.at.clone(), message: self.message.clone(), via: self.via.clone(), reason }
+    pub(super) fn undecided(&self, reason: UndecidedReason) -> Undecided {
+        Undecided {
+            location: self.location.clone(),
+            message: self.message.clone(),
+            call_chain: self.call_chain.clone(),
+            reason,
+        }
     }
 }
 
@@ -47,9 +52,9 @@ pub(super) struct NormalEnd {
     /// Whether the program ends in the action of a one-line IF rather than in the IF's condition.
     pub is_in_action: bool,
     /// The condition under which the statement does not end the program.
-    pub passes: Formula,
+    pub continues_if: Formula,
     /// For a call, the condition under which the callee does not return, ignoring failures.
-    pub stays: Option<Formula>,
+    pub no_return_if: Option<Formula>,
 }
 
 /// The failures of a unit, by statement.
@@ -61,9 +66,9 @@ pub(super) struct Failures {
     pub certain: FxHashMap<FlowPosition, bool>,
     /// The calls whose requirements are incomplete, because some failing statements lie deeper in the call chain than
     /// the limit allows.
-    pub too_deep: Vec<SourceLocation>,
+    pub too_deep_calls: Vec<SourceLocation>,
     /// The statements at which the program may end normally, in source order.
-    pub ends: Vec<NormalEnd>,
+    pub normal_ends: Vec<NormalEnd>,
 }
 
 impl Failures {

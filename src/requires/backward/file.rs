@@ -30,7 +30,7 @@ pub struct PreconditionSummary {
     /// The contracts of the procedures that other files can call.
     pub procedures: PublicProcedures<Arc<ProcedureContract>>,
     /// The results for the units of the file.
-    outcomes: BTreeMap<UnitId, Arc<UnitRequirements>>,
+    unit_requirements: BTreeMap<UnitId, Arc<UnitRequirements>>,
 }
 
 impl StoredSummary for PreconditionSummary {
@@ -57,12 +57,12 @@ pub struct FileConditions<'v> {
     /// The procedures of the file and their calls.
     pub calls: FileCalls<'v>,
     effects: &'v ProgramEffects,
-    declared: DeclaredArrays<'v>,
-    initial: InitialValues<'v>,
+    declared_arrays: DeclaredArrays<'v>,
+    initial_values: InitialValues<'v>,
     changed_by_internal: BTreeSet<SymbolId>,
-    others: &'v SummaryLookup<'v, PreconditionSummary>,
+    other_summaries: &'v SummaryLookup<'v, PreconditionSummary>,
     options: &'v Options,
-    outcomes: RefCell<BTreeMap<UnitId, Arc<UnitRequirements>>>,
+    unit_requirements: RefCell<BTreeMap<UnitId, Arc<UnitRequirements>>>,
 }
 
 impl<'v> FileConditions<'v> {
@@ -78,17 +78,17 @@ impl<'v> FileConditions<'v> {
         let mut conditions = FileConditions {
             calls: FileCalls::new(view, &program.calls),
             effects: &program.effects,
-            declared: DeclaredArrays::new(tree, resolved),
-            initial: InitialValues::new(tree, resolved),
+            declared_arrays: DeclaredArrays::new(tree, resolved),
+            initial_values: InitialValues::new(tree, resolved),
             changed_by_internal: BTreeSet::new(),
-            others: summaries,
+            other_summaries: summaries,
             options,
-            outcomes: RefCell::default(),
+            unit_requirements: RefCell::default(),
         };
         let procedures = &conditions.calls.procedures;
         conditions.changed_by_internal = procedures.changed_by_internal(&procedures.internal_effects());
         match earlier_summary {
-            Some(summary) => conditions.outcomes = RefCell::new(summary.outcomes.clone()),
+            Some(summary) => conditions.unit_requirements = RefCell::new(summary.unit_requirements.clone()),
             None => conditions.analyse_all(),
         }
         conditions
@@ -100,37 +100,37 @@ impl<'v> FileConditions<'v> {
             let outcomes: Vec<(UnitId, Option<UnitRequirements>)> =
                 units.iter().map(|&unit| (unit, self.analyse(unit, if is_recursive { &units } else { &[] }))).collect();
             let entries = outcomes.into_iter().filter_map(|(unit, outcome)| Some((unit, Arc::new(outcome?))));
-            self.outcomes.borrow_mut().extend(entries);
+            self.unit_requirements.borrow_mut().extend(entries);
         }
     }
 
     /// Returns the contract of a procedure.
-    fn procedure(&self, location: ProcedureLocation<'_>) -> Option<Arc<ProcedureContract>> {
+    fn procedure_contract(&self, location: ProcedureLocation<'_>) -> Option<Arc<ProcedureContract>> {
         match location {
-            ProcedureLocation::Here(unit) => self.outcome(unit).map(|outcome| outcome.procedure.clone()),
+            ProcedureLocation::ThisFile(unit) => self.unit_requirements(unit).map(|outcome| outcome.contract.clone()),
             ProcedureLocation::OtherFile { file, module, name } => {
-                self.others.of_procedure(file, module, name, self.calls.procedures.tree)
+                self.other_summaries.procedure_summary(file, module, name, self.calls.procedures.tree)
             }
         }
     }
 
     /// Returns the result of analysing a unit.
-    pub fn outcome(&self, unit: UnitId) -> Option<Arc<UnitRequirements>> {
-        self.outcomes.borrow().get(&unit).cloned()
+    pub fn unit_requirements(&self, unit: UnitId) -> Option<Arc<UnitRequirements>> {
+        self.unit_requirements.borrow().get(&unit).cloned()
     }
 
     /// Returns the units that were analysed.
     pub fn units(&self) -> Vec<UnitId> {
-        self.outcomes.borrow().keys().copied().collect()
+        self.unit_requirements.borrow().keys().copied().collect()
     }
 
     /// Returns the summary of this file, which the analysis of other files uses.
     pub fn summary(&self) -> PreconditionSummary {
-        let outcomes = self.outcomes.borrow();
-        let contract_of = |unit| outcomes.get(&unit).map(|outcome| outcome.procedure.clone());
+        let outcomes = self.unit_requirements.borrow();
+        let contract_of = |unit| outcomes.get(&unit).map(|outcome| outcome.contract.clone());
         PreconditionSummary {
             procedures: PublicProcedures::new(&self.calls.procedures, contract_of),
-            outcomes: outcomes.clone(),
+            unit_requirements: outcomes.clone(),
         }
     }
 
@@ -154,10 +154,10 @@ impl<'v> FileConditions<'v> {
         let (tree, resolved) = (procedures.tree, procedures.resolved);
         let statements = Some(procedures.statements(unit).to_vec()).filter(|statements| !statements.is_empty())?;
         let flow = &unit_flow(tree, resolved, unit, statements, procedures.effects(unit));
-        let variables = &UnitVariables::new(tree, resolved, flow, &self.declared);
+        let variables = &UnitVariables::new(tree, resolved, flow, &self.declared_arrays);
         let unknowns = &UnknownValues::new(tree);
         let changes = &UnitChanges::new(variables, self, &self.changed_by_internal);
-        let lowering = &ExpressionLowering::new(variables, unknowns, changes, &self.initial);
+        let lowering = &ExpressionLowering::new(variables, unknowns, changes, &self.initial_values);
         let statements = &StatementTransformer::new(lowering);
         let callees = self;
         Some(act(&BackwardUnit { tree, resolved, flow, callees, variables, unknowns, changes, lowering, statements }))
@@ -167,12 +167,12 @@ impl<'v> FileConditions<'v> {
 impl CalleeLookup for FileConditions<'_> {
     fn callee(&self, statement: StatementId, reference: &Reference) -> Option<Callee<'_>> {
         let site = self.calls.site(statement, reference).filter(|site| site.resolution != CallResolution::Intrinsic)?;
-        Some(self.with_contract(site))
+        Some(self.callee_with_contract(site))
     }
 
-    fn operations(&self, statement: StatementId) -> Vec<Callee<'_>> {
+    fn defined_operations(&self, statement: StatementId) -> Vec<Callee<'_>> {
         let sites = self.calls.sites(statement).iter().filter(|site| site.reference.is_none());
-        sites.map(|site| self.with_contract(site)).collect()
+        sites.map(|site| self.callee_with_contract(site)).collect()
     }
 
     fn may_change_implicitly(&self, variable: &str) -> bool {
@@ -185,15 +185,16 @@ impl CalleeLookup for FileConditions<'_> {
 }
 
 impl FileConditions<'_> {
-    fn with_contract<'c>(&'c self, site: &'c CallSite<'c>) -> Callee<'c> {
-        let changes = self.effects.of_call(&self.calls.procedures, site);
-        Callee { site, procedure: self.contract(site), changes }
+    fn callee_with_contract<'c>(&'c self, site: &'c CallSite<'c>) -> Callee<'c> {
+        let changes = self.effects.call_changes(&self.calls.procedures, site);
+        Callee { site, contract: self.contract(site), changes }
     }
 
     /// Returns the callee's contract. If the call has several possible callees, returns a contract that covers them
     /// all.
     fn contract(&self, site: &CallSite<'_>) -> Option<Arc<ProcedureContract>> {
-        let contracts = self.calls.summarised(site).into_iter().map(|location| self.procedure(location));
+        let contracts =
+            self.calls.summarised_callees(site).into_iter().map(|location| self.procedure_contract(location));
         let contracts: Vec<Arc<ProcedureContract>> = contracts.collect::<Option<_>>()?;
         if let [contract] = contracts.as_slice() {
             return Some(Arc::clone(contract));
@@ -202,6 +203,6 @@ impl FileConditions<'_> {
         let positions =
             |contract: &ProcedureContract| site.associate(contract.dummies.iter().map(|dummy| dummy.name.as_str()));
         let is_aligned = contracts.windows(2).all(|pair| positions(&pair[0]) == positions(&pair[1]));
-        ProcedureContract::one_of(&contracts).filter(|_| is_aligned).map(Arc::new)
+        ProcedureContract::merge(&contracts).filter(|_| is_aligned).map(Arc::new)
     }
 }

@@ -31,29 +31,29 @@ struct FormulaNode {
     hash: u64,
     size: u32,
     /// A 64-bit Bloom filter of the variables that occur in the expression, including quantified variables.
-    roots: u64,
+    root_filter: u64,
     /// A 64-bit Bloom filter of the expression's *subjects*: the operands of its comparisons, and its atomic
     /// conditions.
-    subjects: u64,
+    subject_filter: u64,
     /// The kinds of nodes that occur in the expression.
-    holds: Holds,
+    contents: Contents,
     /// The highest id of any quantifier in the expression.
-    quantifier: u32,
+    max_quantifier_id: u32,
     type_: Type,
     rank: u8,
 }
 
 /// The kinds of nodes that occur in an expression.
 #[derive(Clone, Copy, Default)]
-struct Holds {
+struct Contents {
     /// Whether an unknown value occurs.
-    unknown: bool,
+    has_unknown: bool,
     /// Whether the expression uses the code of a character, as `iachar(c)` does.
-    code: bool,
+    has_character_code: bool,
     /// Whether the expression mentions a variable that other units can access.
-    shared: bool,
+    has_shared_variable: bool,
     /// Whether an inquiry about an allocatable object occurs.
-    allocation: bool,
+    has_allocation_inquiry: bool,
 }
 
 /// The forms of an expression.
@@ -74,7 +74,7 @@ pub enum Kind {
     /// An unknown value.
     Unknown(Arc<Unknown>),
     /// The bound variable of the enclosing quantifier that has this id.
-    Bound(u32),
+    BoundVariable(u32),
     /// A component of an object.
     Component(Formula, Arc<ComponentReference>),
     /// An element or section of an array.
@@ -108,7 +108,7 @@ pub enum Kind {
 pub struct QuantifiedRange {
     /// The id by which the quantifier's body refers to the loop counter. It is higher than the ids of all quantifiers
     /// in the body.
-    pub number: u32,
+    pub id: u32,
     /// The name of the loop variable.
     pub name: Arc<str>,
     /// The counter's first value.
@@ -193,24 +193,24 @@ impl Hash for SourceLocation {
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct NamelistInput {
     /// The location of the READ statement.
-    pub place: SourceLocation,
+    pub location: SourceLocation,
     /// The variable that is read.
     pub variable: Formula,
     /// The namelist group.
     pub group: Arc<str>,
     /// The value of the variable before the READ. The variable keeps this value if the input does not mention it.
-    pub before: Formula,
+    pub previous_value: Formula,
 }
 
 /// An unknown value.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct Unknown {
     /// The id of the value. Unknown values with the same id are equal.
-    pub number: u32,
+    pub id: u32,
     /// The value's name in messages.
-    pub shown: Arc<str>,
+    pub display_name: Arc<str>,
     /// The location of the statement that made the value unknown.
-    pub place: SourceLocation,
+    pub location: SourceLocation,
     /// The value's type.
     pub type_: Type,
     /// The value's rank.
@@ -309,41 +309,52 @@ impl Formula {
         let hash = hasher.finish();
         let (mut size, mut roots, mut subjects) = (1_u32, 0, 0);
         let mut quantifier = 0;
-        let mut contents = Holds { allocation: kind.allocation().is_some(), ..Holds::default() };
-        kind.each_part(&mut |part| {
+        let mut contents =
+            Contents { has_allocation_inquiry: kind.inquired_allocatable().is_some(), ..Contents::default() };
+        kind.for_each_child(&mut |part| {
             size = size.saturating_add(part.0.size);
-            quantifier = quantifier.max(part.0.quantifier);
-            roots |= part.0.roots;
-            subjects |= part.0.subjects;
-            contents.unknown |= part.0.holds.unknown;
-            contents.allocation |= part.0.holds.allocation;
-            contents.code |= part.0.holds.code;
-            contents.shared |= part.0.holds.shared;
+            quantifier = quantifier.max(part.0.max_quantifier_id);
+            roots |= part.0.root_filter;
+            subjects |= part.0.subject_filter;
+            contents.has_unknown |= part.0.contents.has_unknown;
+            contents.has_allocation_inquiry |= part.0.contents.has_allocation_inquiry;
+            contents.has_character_code |= part.0.contents.has_character_code;
+            contents.has_shared_variable |= part.0.contents.has_shared_variable;
         });
         match &kind {
             Kind::Value(variable) => {
                 roots |= root_bit(&variable.root);
-                contents.shared = variable.root.is_shared();
+                contents.has_shared_variable = variable.root.is_shared();
             }
             Kind::Input(input) => {
-                roots |= input.before.0.roots;
-                contents.shared = input.before.0.holds.shared;
+                roots |= input.previous_value.0.root_filter;
+                contents.has_shared_variable = input.previous_value.0.contents.has_shared_variable;
             }
-            Kind::Bound(_) => roots = bit(hash),
-            Kind::ForAll(counter, _) => quantifier = quantifier.max(counter.number),
-            Kind::Unknown(_) => contents.unknown = true,
-            Kind::Call(name, _) => contents.code |= matches!(&**name, "ichar" | "iachar"),
+            Kind::BoundVariable(_) => roots = hash_bit(hash),
+            Kind::ForAll(counter, _) => quantifier = quantifier.max(counter.id),
+            Kind::Unknown(_) => contents.has_unknown = true,
+            Kind::Call(name, _) => contents.has_character_code |= matches!(&**name, "ichar" | "iachar"),
             _ => {}
         }
         match &kind {
             Kind::All(_) | Kind::Any(_) | Kind::Not(_) | Kind::Equivalent(..) => {}
             Kind::Call(name, _) if matches!(&**name, "all" | "any") => {}
             Kind::Logical(_) => subjects = 0,
-            Kind::Compare(_, left, _) => subjects = bit(left.0.hash),
-            _ => subjects = bit(hash),
+            Kind::Compare(_, left, _) => subjects = hash_bit(left.0.hash),
+            _ => subjects = hash_bit(hash),
         }
         let (type_, rank) = super::typing::type_and_rank(&kind);
-        Formula(Arc::new(FormulaNode { hash, size, roots, subjects, holds: contents, quantifier, type_, rank, kind }))
+        Formula(Arc::new(FormulaNode {
+            hash,
+            size,
+            root_filter: roots,
+            subject_filter: subjects,
+            contents,
+            max_quantifier_id: quantifier,
+            type_,
+            rank,
+            kind,
+        }))
     }
 
     /// The expression's form.
@@ -368,48 +379,48 @@ impl Formula {
 
     /// Returns whether a variable may occur in the expression. If the result is `false`, it certainly does not occur.
     pub fn may_mention(&self, root: &VariableRoot) -> bool {
-        self.0.roots & root_bit(root) != 0
+        self.0.root_filter & root_bit(root) != 0
     }
 
     /// Like `may_mention`, for any of several variables. `roots` is the union of their `root_bit` masks.
     pub fn may_mention_any(&self, roots: u64) -> bool {
-        self.0.roots & roots != 0
+        self.0.root_filter & roots != 0
     }
 
     /// Returns whether this condition may imply or contradict `other`. If the result is `false`, they test unrelated
     /// values.
-    pub fn may_concern(&self, other: &Formula) -> bool {
-        self.0.subjects & other.0.subjects != 0
+    pub fn may_be_related(&self, other: &Formula) -> bool {
+        self.0.subject_filter & other.0.subject_filter != 0
     }
 
     /// Returns whether no two of the conditions test the same expression.
     pub fn are_unrelated(parts: &[Formula]) -> bool {
         let mut seen_subjects = 0;
         parts.iter().all(|part| {
-            let is_new = seen_subjects & part.0.subjects == 0;
-            seen_subjects |= part.0.subjects;
+            let is_new = seen_subjects & part.0.subject_filter == 0;
+            seen_subjects |= part.0.subject_filter;
             is_new
         })
     }
 
     /// Whether a value in the expression is not known.
     pub fn has_unknown(&self) -> bool {
-        self.0.holds.unknown
+        self.0.contents.has_unknown
     }
 
     /// Returns whether the expression contains an inquiry about an allocatable object.
-    pub fn has_allocation(&self) -> bool {
-        self.0.holds.allocation
+    pub fn has_allocation_inquiry(&self) -> bool {
+        self.0.contents.has_allocation_inquiry
     }
 
     /// Returns whether the expression uses the code of a character, as `iachar(c)` does.
-    pub fn has_code(&self) -> bool {
-        self.0.holds.code
+    pub fn has_character_code(&self) -> bool {
+        self.0.contents.has_character_code
     }
 
     /// Returns whether the expression mentions a variable that other units can access.
-    pub fn has_shared(&self) -> bool {
-        self.0.holds.shared
+    pub fn has_shared_variable(&self) -> bool {
+        self.0.contents.has_shared_variable
     }
 
     /// Whether a variable occurs in the expression.
@@ -420,21 +431,21 @@ impl Formula {
 
     /// Returns whether `part` may occur in this expression. If the result is `false`, it certainly does not occur.
     pub fn may_contain(&self, part: &Formula) -> bool {
-        part.0.roots & !self.0.roots == 0
+        part.0.root_filter & !self.0.root_filter == 0
     }
 
     /// Returns whether `part` is this expression or one of its subexpressions.
     pub fn contains(&self, part: &Formula) -> bool {
         let mut is_found = self == part;
         if self.may_contain(part) {
-            self.kind().each_part(&mut |inner| is_found = is_found || inner.contains(part));
+            self.kind().for_each_child(&mut |inner| is_found = is_found || inner.contains(part));
         }
         is_found
     }
 
     /// Returns the highest id of any quantifier in the expression, or 0 if there is no quantifier.
-    pub fn deepest_quantifier(&self) -> u32 {
-        self.0.quantifier
+    pub fn max_quantifier_id(&self) -> u32 {
+        self.0.max_quantifier_id
     }
 
     /// Returns whether `test` holds for any node of the expression.
@@ -443,13 +454,13 @@ impl Formula {
             return true;
         }
         let mut is_found = false;
-        self.kind().each_part(&mut |part| is_found = is_found || part.any_node(test));
+        self.kind().for_each_child(&mut |part| is_found = is_found || part.any_node(test));
         is_found
     }
 
     /// Returns the first unknown value in the expression.
-    pub fn unknown(&self) -> Option<Arc<Unknown>> {
-        if !self.0.holds.unknown {
+    pub fn first_unknown(&self) -> Option<Arc<Unknown>> {
+        if !self.0.contents.has_unknown {
             return None;
         }
         let mut first_unknown = None;
@@ -473,7 +484,7 @@ impl Formula {
     }
 
     /// Returns whether both formulas point to the same node.
-    pub fn is_same(&self, other: &Formula) -> bool {
+    pub fn is_same_node(&self, other: &Formula) -> bool {
         Arc::ptr_eq(&self.0, &other.0)
     }
 
@@ -497,18 +508,18 @@ pub(super) fn is_inquiry(name: &str) -> bool {
 pub(super) fn root_bit(root: &VariableRoot) -> u64 {
     let mut hasher = FxHasher::default();
     root.hash(&mut hasher);
-    bit(hasher.finish())
+    hash_bit(hasher.finish())
 }
 
 /// Maps a hash to a mask with one of 64 bits set.
-fn bit(hash: u64) -> u64 {
+fn hash_bit(hash: u64) -> u64 {
     1 << (hash >> 58)
 }
 
 impl Kind {
     /// If this is an inquiry such as `size(a)`, returns the allocatable variable or component that determines its
     /// result.
-    pub fn allocation(&self) -> Option<&Formula> {
+    pub fn inquired_allocatable(&self) -> Option<&Formula> {
         let Kind::Call(name, arguments) = self else { return None };
         let mut object = arguments.first().filter(|_| is_inquiry(name) && !matches!(&**name, "present" | "kind"))?;
         loop {
@@ -522,7 +533,7 @@ impl Kind {
     }
 
     /// Visits the node's direct children.
-    pub fn each_part(&self, visit: &mut impl FnMut(&Formula)) {
+    pub fn for_each_child(&self, visit: &mut impl FnMut(&Formula)) {
         match self {
             Kind::Integer(_)
             | Kind::Real(_)
@@ -531,11 +542,11 @@ impl Kind {
             | Kind::Value(_)
             | Kind::Input(_)
             | Kind::Unknown(_)
-            | Kind::Bound(_) => {}
+            | Kind::BoundVariable(_) => {}
             Kind::Component(object, _) => visit(object),
             Kind::Element(array, subscripts) => {
                 visit(array);
-                subscripts.iter().for_each(|subscript| subscript.each_part(visit));
+                subscripts.iter().for_each(|subscript| subscript.for_each_child(visit));
             }
             Kind::Substring(text, first, last) => {
                 visit(text);
@@ -561,7 +572,7 @@ impl Kind {
 
 impl FormulaSubscript {
     /// Visits the node's direct children.
-    pub fn each_part(&self, visit: &mut impl FnMut(&Formula)) {
+    pub fn for_each_child(&self, visit: &mut impl FnMut(&Formula)) {
         match self {
             FormulaSubscript::Index(index) => visit(index),
             FormulaSubscript::Section(first, last, step) => first.iter().chain(last).chain(step).for_each(visit),
@@ -571,7 +582,7 @@ impl FormulaSubscript {
 
 impl PartialEq for Formula {
     fn eq(&self, other: &Self) -> bool {
-        self.is_same(other) || (self.0.hash == other.0.hash && self.0.kind == other.0.kind)
+        self.is_same_node(other) || (self.0.hash == other.0.hash && self.0.kind == other.0.kind)
     }
 }
 
@@ -585,7 +596,7 @@ impl PartialOrd for Formula {
 
 impl Ord for Formula {
     fn cmp(&self, other: &Self) -> std::cmp::Ordering {
-        if self.is_same(other) { std::cmp::Ordering::Equal } else { self.0.kind.cmp(&other.0.kind) }
+        if self.is_same_node(other) { std::cmp::Ordering::Equal } else { self.0.kind.cmp(&other.0.kind) }
     }
 }
 

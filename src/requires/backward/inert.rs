@@ -13,7 +13,7 @@ impl BackwardAnalysis<'_> {
     /// Returns whether a statement is a declaration without effects, or a one-line IF that does nothing but fail.
     fn is_inert(&self, position: FlowPosition) -> bool {
         let id = self.unit.flow.statements[position];
-        let may_end = self.failures.ends.binary_search_by_key(&position, |end| end.position).is_ok();
+        let may_end = self.failures.normal_ends.binary_search_by_key(&position, |end| end.position).is_ok();
         let failing = self.failures.certain.get(&position);
         let kind = &self.unit.tree.statements[id].kind;
         if self.unit.flow.effects.implicit_in(position..=position).next().is_some() {
@@ -46,10 +46,11 @@ impl Propagation<'_> {
     /// Returns the next statement to visit when walking backward from `position` to `first`, the start of the block.
     pub(super) fn previous_statement(&self, position: FlowPosition, first: FlowPosition) -> Option<FlowPosition> {
         let previous = (position > first).then(|| position - 1)?;
-        let Some((goal, ..)) = self.question.at.as_ref().filter(|_| !self.question.covers_all_paths) else {
+        let Some((goal, ..)) = self.goal.target.as_ref().filter(|_| !self.goal.covers_all_paths) else {
             return Some(previous);
         };
-        let active = self.of.last_active.get_or_init(|| self.of.last_active_positions())[previous].max(first);
+        let active =
+            self.analysis.last_active.get_or_init(|| self.analysis.last_active_positions())[previous].max(first);
         Some(if *goal < position { active.max(*goal) } else { active })
     }
 }

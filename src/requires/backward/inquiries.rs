@@ -14,7 +14,7 @@ pub(super) fn substitute_values(formula: &Formula, change: &mut dyn FnMut(&Formu
                 && let [object, rest @ ..] = arguments.as_slice() =>
         {
             let mut recurse = |part: &Formula| substitute_values(part, change);
-            let mut new_arguments = vec![with_subscripts(object, &mut recurse)];
+            let mut new_arguments = vec![map_subscripts(object, &mut recurse)];
             new_arguments.extend(rest.iter().map(recurse));
             Some(if new_arguments == *arguments { node.clone() } else { build::call(name, new_arguments) })
         }
@@ -23,17 +23,17 @@ pub(super) fn substitute_values(formula: &Formula, change: &mut dyn FnMut(&Formu
 }
 
 /// Applies `change` to the subscripts of a designator, or to the whole of any other expression.
-pub(super) fn with_subscripts(designator: &Formula, change: &mut dyn FnMut(&Formula) -> Formula) -> Formula {
+pub(super) fn map_subscripts(designator: &Formula, change: &mut dyn FnMut(&Formula) -> Formula) -> Formula {
     match designator.kind() {
         Kind::Value(_) => designator.clone(),
-        Kind::Component(object, member) => build::component(with_subscripts(object, change), member.clone()),
+        Kind::Component(object, member) => build::component(map_subscripts(object, change), member.clone()),
         Kind::Element(array, subscripts) => build::element(
-            with_subscripts(array, change),
+            map_subscripts(array, change),
             subscripts.iter().map(|subscript| subscript.map(change)).collect(),
         ),
         Kind::Substring(text, first, last) => {
             let [first, last] = [first, last].map(|bound| bound.as_ref().map(&mut *change));
-            Formula::new(Kind::Substring(with_subscripts(text, change), first, last))
+            Formula::new(Kind::Substring(map_subscripts(text, change), first, last))
         }
         _ => change(designator),
     }
@@ -58,7 +58,7 @@ pub(super) fn before_allocation(formula: &Formula, object: &Formula, is_allocate
             }
             _ => None,
         },
-        _ => (!node.has_allocation()).then(|| node.clone()),
+        _ => (!node.has_allocation_inquiry()).then(|| node.clone()),
     })
 }
 

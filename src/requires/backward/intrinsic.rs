@@ -3,7 +3,7 @@
 use camfort_source::limits;
 use camfort_syntax::intrinsics;
 
-use super::build::{arithmetic, compare, integer, logical, merge, number, real, text};
+use super::build::{arithmetic, compare, integer, logical, merge, numeric_value, real, text};
 use super::connect::{all, any};
 use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, Type};
 use super::relation::RelationalOperator;
@@ -18,20 +18,20 @@ pub(super) fn fold(name: &str, arguments: &[Formula]) -> Option<Formula> {
         ("merge", [when_true, when_false, mask]) if matches!(mask.kind(), Kind::Logical(_)) => {
             Some(merge(mask, when_true, when_false))
         }
-        ("all" | "any", [mask]) => reduce(name == "all", mask),
+        ("all" | "any", [mask]) => fold_all_any(name == "all", mask),
         ("size", [array]) => size(array),
         ("size", [array, dimension]) => extent(array, dimension.as_integer()?),
         ("abs", [operand]) if let Kind::Real(value) = operand.kind() => Some(real(value.value().abs(), value.kind)),
-        ("abs" | "mod" | "modulo", _) => of_integers(name, arguments),
-        ("min" | "max", _) => of_integers(name, arguments).or_else(|| extreme(name, arguments)),
+        ("abs" | "mod" | "modulo", _) => fold_integer_call(name, arguments),
+        ("min" | "max", _) => fold_integer_call(name, arguments).or_else(|| fold_min_max(name, arguments)),
         ("int", [operand]) if matches!(operand.type_(), Type::Integer(4)) => Some(operand.clone()),
         ("real", [operand]) => match operand.kind() {
-            Kind::Integer(_) | Kind::Real(_) => Some(real(number(operand)?, 4)),
+            Kind::Integer(_) | Kind::Real(_) => Some(real(numeric_value(operand)?, 4)),
             _ if operand.type_() == Type::Real(4) => Some(operand.clone()),
             _ => None,
         },
         ("dble", [operand]) => match operand.kind() {
-            Kind::Integer(_) | Kind::Real(_) => Some(real(number(operand)?, 8)),
+            Kind::Integer(_) | Kind::Real(_) => Some(real(numeric_value(operand)?, 8)),
             _ if operand.type_() == Type::Real(8) => Some(operand.clone()),
             _ => None,
         },
@@ -58,19 +58,19 @@ pub(super) fn fold(name: &str, arguments: &[Formula]) -> Option<Formula> {
 }
 
 /// Evaluates a function whose arguments are all integer constants.
-fn of_integers(name: &str, arguments: &[Formula]) -> Option<Formula> {
+fn fold_integer_call(name: &str, arguments: &[Formula]) -> Option<Formula> {
     let values: Vec<i64> = arguments.iter().map(Formula::as_integer).collect::<Option<_>>()?;
-    intrinsics::function(name)?.evaluation?.of_scalars(&values).map(integer)
+    intrinsics::function(name)?.evaluation?.evaluate_scalars(&values).map(integer)
 }
 
 /// Returns the smallest or the largest of some constants.
-fn extreme(name: &str, arguments: &[Formula]) -> Option<Formula> {
-    let is_less = |left: &Formula, right: &Formula| Some(number(left)? < number(right)?);
+fn fold_min_max(name: &str, arguments: &[Formula]) -> Option<Formula> {
+    let is_less = |left: &Formula, right: &Formula| Some(numeric_value(left)? < numeric_value(right)?);
     let mut best: Option<&Formula> = None;
     for argument in arguments {
         let is_better = best
             .map_or(Some(true), |best| if name == "min" { is_less(argument, best) } else { is_less(best, argument) });
-        number(argument)?;
+        numeric_value(argument)?;
         if is_better? {
             best = Some(argument);
         }
@@ -79,17 +79,17 @@ fn extreme(name: &str, arguments: &[Formula]) -> Option<Formula> {
 }
 
 /// Simplifies ALL or ANY of a mask that is a scalar or an array constructor.
-fn reduce(is_conjunction: bool, mask: &Formula) -> Option<Formula> {
+fn fold_all_any(is_conjunction: bool, mask: &Formula) -> Option<Formula> {
     if mask.rank() == 0 {
         return Some(mask.clone());
     }
-    let count = elements(mask)?;
-    let parts = (0..count).map(|index| element_of(mask, index)).collect::<Option<Vec<_>>>()?;
+    let count = element_count(mask)?;
+    let parts = (0..count).map(|index| element_at(mask, index)).collect::<Option<Vec<_>>>()?;
     Some(if is_conjunction { all(parts) } else { any(parts) })
 }
 
 /// Returns the number of elements of an array expression in which every array is an array constructor.
-fn elements(formula: &Formula) -> Option<usize> {
+fn element_count(formula: &Formula) -> Option<usize> {
     if formula.rank() == 0 {
         return None;
     }
@@ -118,7 +118,7 @@ fn elements(formula: &Formula) -> Option<usize> {
 }
 
 /// Returns the element at index `index` of an elementwise array expression.
-fn element_of(formula: &Formula, index: usize) -> Option<Formula> {
+fn element_at(formula: &Formula, index: usize) -> Option<Formula> {
     let mut is_in_bounds = true;
     let element = substitute(formula, &mut |node| match node.kind() {
         Kind::Array(parts) => {

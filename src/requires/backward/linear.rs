@@ -52,12 +52,12 @@ impl Linear {
     }
 
     /// Returns the coefficient of `atom` in the sum.
-    pub(super) fn factor(&self, atom: &Formula) -> i64 {
+    pub(super) fn coefficient(&self, atom: &Formula) -> i64 {
         self.terms.iter().find(|(candidate, _)| candidate == atom).map_or(0, |(_, factor)| *factor)
     }
 
     /// Returns the sum as an expression.
-    pub(super) fn formula(&self) -> Formula {
+    pub(super) fn to_formula(&self) -> Formula {
         let mut result: Option<Formula> = None;
         let raw = |operator, left, right| Formula::new(Kind::Arithmetic(operator, left, right));
         // Positive terms come first: `n - k`, not `-k + n`.

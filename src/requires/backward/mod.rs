@@ -42,15 +42,15 @@ mod typing;
 mod unit;
 
 pub use connect::{all, any, equivalent, for_all, implies, not};
-pub use designator::base;
+pub use designator::root_variable;
 pub use file::{FileConditions, Options, PreconditionSummary};
 pub use formula::{
     ComponentReference, Formula, FormulaOperator, FormulaSubscript, FormulaVariable, Kind, NamelistInput,
     QuantifiedRange, Real, SourceLocation, Type, Unknown, VariableRoot,
 };
-pub use procedure::{CalleeDummy, Ends, GivenUp, ProcedureContract, Requirement, Undecided};
+pub use procedure::{CalleeDummy, NormalStop, ProcedureContract, Requirement, Undecided, UndecidedReason};
 pub use relation::{RelationalOperator, SignedRelation};
 pub use sections::as_section;
 pub use substitute::{replace, substitute};
 pub use summary::{FailingCall, UnitRequirements};
-pub use unit::type_of;
+pub use unit::formula_type;

@@ -22,13 +22,13 @@ pub struct ProcedureContract {
     /// Whether the procedure never returns, whatever its input.
     pub always_fails: bool,
     /// The condition under which the procedure ends the program normally.
-    pub ends: Ends,
+    pub termination: NormalStop,
     /// The variables, other than arguments, that the procedure may change.
-    pub changes: BTreeSet<VariableRoot>,
+    pub changed_variables: BTreeSet<VariableRoot>,
     /// Whether the procedure may change anything that is not local.
-    pub changes_anything: bool,
+    pub may_change_anything: bool,
     /// The value that each argument or non-local variable has when the procedure returns.
-    pub values: BTreeMap<Formula, Formula>,
+    pub returned_values: BTreeMap<Formula, Formula>,
     /// The result of a function.
     pub result: Option<Formula>,
     /// Whether the procedure only checks and reports, as an assertion or an abort routine does.
@@ -37,35 +37,35 @@ pub struct ProcedureContract {
     pub only_stops: bool,
     /// Whether this contract merges several possible callees. Such a contract only shows which variables are unchanged
     /// by all of these callees.
-    pub is_one_of_several: bool,
+    pub is_merged: bool,
 }
 
 /// The condition under which a procedure ends the program normally, for example by a STOP without a code.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub enum Ends {
+pub enum NormalStop {
     /// The procedure never ends the program normally.
     #[default]
     Never,
     /// The procedure may end the program unless this condition is true on entry.
     Unless(Formula),
     /// The procedure may end the program normally, under an unknown condition.
-    Perhaps,
+    Possible,
 }
 
 impl ProcedureContract {
     /// Combines the contracts of several possible callees. A variable may change if any callee may change it.
-    pub fn one_of(contracts: &[Arc<ProcedureContract>]) -> Option<ProcedureContract> {
+    pub fn merge(contracts: &[Arc<ProcedureContract>]) -> Option<ProcedureContract> {
         let (first, remaining_contracts) = contracts.split_first()?;
         let mut combined_contract = ProcedureContract {
             name: first.name.clone(),
             dummies: first.dummies.clone(),
-            changes: first.changes.clone(),
-            changes_anything: first.changes_anything,
-            is_one_of_several: true,
-            ends: if contracts.iter().all(|contract| matches!(contract.ends, Ends::Never)) {
-                Ends::Never
+            changed_variables: first.changed_variables.clone(),
+            may_change_anything: first.may_change_anything,
+            is_merged: true,
+            termination: if contracts.iter().all(|contract| matches!(contract.termination, NormalStop::Never)) {
+                NormalStop::Never
             } else {
-                Ends::Perhaps
+                NormalStop::Possible
             },
             ..ProcedureContract::default()
         };
@@ -76,8 +76,8 @@ impl ProcedureContract {
             for (dummy, counterpart) in combined_contract.dummies.iter_mut().zip(&contract.dummies) {
                 dummy.is_changed |= counterpart.is_changed;
             }
-            combined_contract.changes.extend(contract.changes.iter().cloned());
-            combined_contract.changes_anything |= contract.changes_anything;
+            combined_contract.changed_variables.extend(contract.changed_variables.iter().cloned());
+            combined_contract.may_change_anything |= contract.may_change_anything;
         }
         Some(combined_contract)
     }
@@ -108,39 +108,39 @@ pub struct CalleeDummy {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Undecided {
     /// The location of the failure.
-    pub at: SourceLocation,
+    pub location: SourceLocation,
     /// The message that the program prints when it fails.
     pub message: Option<String>,
     /// The calls that lead to the failure, outermost first.
-    pub via: Vec<SourceLocation>,
+    pub call_chain: Vec<SourceLocation>,
     /// The reason why the condition could not be computed.
-    pub reason: GivenUp,
+    pub reason: UndecidedReason,
 }
 
 /// The reason why a condition could not be computed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum GivenUp {
+pub enum UndecidedReason {
     /// The condition exceeded the limit on size or on work.
     TooLarge,
     /// Control jumps into a loop of the procedure.
     JumpIntoLoop,
     /// Every part of the condition became unknown.
-    NothingKnown,
+    AllUnknown,
     /// The condition depends on a recursive call.
-    CallsItself,
+    Recursive,
     /// The failing statement lies deeper in the call chain than the limit allows.
     TooDeep,
 }
 
-impl GivenUp {
+impl UndecidedReason {
     /// Returns the reason as it is printed.
     pub fn text(self) -> &'static str {
         match self {
-            GivenUp::TooLarge => "too large",
-            GivenUp::JumpIntoLoop => "control jumps into a loop",
-            GivenUp::NothingKnown => "the condition is unknown",
-            GivenUp::CallsItself => "the procedure calls itself",
-            GivenUp::TooDeep => "too many nested calls",
+            UndecidedReason::TooLarge => "too large",
+            UndecidedReason::JumpIntoLoop => "control jumps into a loop",
+            UndecidedReason::AllUnknown => "the condition is unknown",
+            UndecidedReason::Recursive => "the procedure calls itself",
+            UndecidedReason::TooDeep => "too many nested calls",
         }
     }
 }
@@ -151,12 +151,12 @@ pub struct Requirement {
     /// The condition, in terms of the values on entry.
     pub condition: Formula,
     /// The location of the failure.
-    pub at: SourceLocation,
+    pub location: SourceLocation,
     /// The message that the program prints when it fails.
     pub message: Option<String>,
     /// The calls that lead to the failure, outermost first.
-    pub via: Vec<SourceLocation>,
+    pub call_chain: Vec<SourceLocation>,
     /// Whether the requirement comes from a callee whose name several procedures of the project share. The program may
     /// then call a different procedure.
-    pub is_one_of_several: bool,
+    pub has_ambiguous_callee: bool,
 }

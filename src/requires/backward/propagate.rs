@@ -22,7 +22,7 @@ use super::build;
 use super::connect::all;
 use super::failure::{Failure, Failures};
 use super::formula::Formula;
-use super::procedure::GivenUp;
+use super::procedure::UndecidedReason;
 use super::unit::{BackwardUnit, LoopChanges, edge_conditions};
 
 /// The precondition at a point, or `None` if all paths from there fail elsewhere.
@@ -33,7 +33,7 @@ pub(super) type Precondition = Option<Formula>;
 pub(super) struct Goal {
     /// The target statement's position, whether the target is the action of a one-line IF, and the condition that must
     /// hold there.
-    pub at: Option<(FlowPosition, bool, Formula)>,
+    pub target: Option<(FlowPosition, bool, Formula)>,
     /// The condition that must hold, or the value that is wanted, when the unit returns.
     pub at_return: Formula,
     /// Whether paths that fail at another statement are considered too. By default they impose no condition.
@@ -44,19 +44,19 @@ pub(super) struct Goal {
 
 impl Goal {
     /// Creates the goal that a condition holds whenever a statement is executed.
-    pub(super) fn condition(position: FlowPosition, is_in_action: bool, condition: Formula) -> Self {
+    pub(super) fn for_condition(position: FlowPosition, is_in_action: bool, condition: Formula) -> Self {
         let target = Some((position, is_in_action, condition));
-        Goal { at: target, at_return: build::logical(true), covers_all_paths: false, is_all_or_nothing: false }
+        Goal { target, at_return: build::logical(true), covers_all_paths: false, is_all_or_nothing: false }
     }
 
     /// Creates the goal that a failure does not happen.
     pub(super) fn avoiding(failure: &Failure) -> Self {
-        Goal::condition(failure.position, failure.is_in_action, failure.condition.clone())
+        Goal::for_condition(failure.position, failure.is_in_action, failure.condition.clone())
     }
 
     /// Creates the goal of computing the value that an expression has when the unit returns.
-    pub(super) fn value(value: Formula) -> Self {
-        Goal { at: None, at_return: value, covers_all_paths: false, is_all_or_nothing: false }
+    pub(super) fn for_value(value: Formula) -> Self {
+        Goal { target: None, at_return: value, covers_all_paths: false, is_all_or_nothing: false }
     }
 
     /// Makes the goal consider all paths, including paths that fail elsewhere.
@@ -71,7 +71,7 @@ impl Goal {
 const MAX_SIZE: u32 = 800;
 
 /// The stricter limit on formula size that applies once the propagation of a goal has used much of its work budget.
-const MAX_LATE: u32 = 100;
+const MAX_LATE_SIZE: u32 = 100;
 
 /// The maximum total number of formula nodes that are propagated through blocks for one goal.
 const MAX_WORK: u64 = 60_000;
@@ -87,15 +87,15 @@ pub(super) struct BackwardAnalysis<'u> {
     pub(super) failures: &'u Failures,
     pub(super) loops: LoopForest,
     /// The blocks from which all paths fail.
-    pub(super) fails: FixedBitSet,
+    pub(super) failing_blocks: FixedBitSet,
     /// The remaining work budget.
     work_left: Cell<u64>,
     /// The cached side effects of each loop, keyed by the loop's header block.
-    changed: RefCell<FxHashMap<BlockId, Rc<LoopChanges>>>,
+    loop_changes: RefCell<FxHashMap<BlockId, Rc<LoopChanges>>>,
     /// The cached first early exit of each loop, keyed by the loop's header block.
     pub(super) early_exits: RefCell<FxHashMap<BlockId, Option<FlowPosition>>>,
     /// A cache that maps a block to all blocks from which it is reachable.
-    leading_to: RefCell<FxHashMap<BlockId, Rc<FixedBitSet>>>,
+    reaching_blocks: RefCell<FxHashMap<BlockId, Rc<FixedBitSet>>>,
     /// The facts on entry to each block. They are computed on first use.
     pub(super) facts: OnceCell<IndexVec<BlockId, Vec<Formula>>>,
     /// For each position, the nearest statement at or before it that can change a condition.
@@ -104,25 +104,25 @@ pub(super) struct BackwardAnalysis<'u> {
 
 /// The state of propagating one condition or value backward to the entry of a unit.
 pub(super) struct Propagation<'b> {
-    pub(super) of: &'b BackwardAnalysis<'b>,
-    pub(super) question: &'b Goal,
+    pub(super) analysis: &'b BackwardAnalysis<'b>,
+    pub(super) goal: &'b Goal,
     /// The blocks from which the goal's statement is reachable, or all blocks if the goal has no statement.
-    pub(super) leads_there: Rc<FixedBitSet>,
-    pub(super) known: IndexVec<BlockId, Option<Precondition>>,
+    pub(super) blocks_reaching_goal: Rc<FixedBitSet>,
+    pub(super) preconditions: IndexVec<BlockId, Option<Precondition>>,
     /// The precondition that is assumed on the back edge of each loop.
-    pub(super) going_on: IndexVec<BlockId, Option<Precondition>>,
+    pub(super) back_edge_preconditions: IndexVec<BlockId, Option<Precondition>>,
     pub(super) depth: usize,
     pub(super) work: u64,
-    pub(super) is_given_up: bool,
+    pub(super) has_given_up: bool,
     /// The reason why part of the condition became unknown, if a size limit or the control flow caused that.
-    pub(super) lost: Option<GivenUp>,
+    pub(super) loss_reason: Option<UndecidedReason>,
     /// The placeholder that is used where the wanted value cannot be computed.
-    pub(super) unknown: OnceCell<Formula>,
+    pub(super) unknown_placeholder: OnceCell<Formula>,
     /// The placeholder for values on paths where the unit fails.
-    pub(super) arbitrary: OnceCell<Formula>,
+    pub(super) failure_placeholder: OnceCell<Formula>,
     /// The unknown value that stands for the precondition of an irreducible loop. It is never negated, so all
     /// irreducible loops can share it.
-    pub(super) tangled: Precondition,
+    pub(super) irreducible_precondition: Precondition,
 }
 
 impl<'u> BackwardAnalysis<'u> {
@@ -133,25 +133,25 @@ impl<'u> BackwardAnalysis<'u> {
             unit,
             failures,
             loops,
-            fails: FixedBitSet::new(),
+            failing_blocks: FixedBitSet::new(),
             work_left: Cell::new(MAX_WORK_OF_UNIT),
-            changed: RefCell::default(),
+            loop_changes: RefCell::default(),
             early_exits: RefCell::default(),
-            leading_to: RefCell::default(),
+            reaching_blocks: RefCell::default(),
             facts: OnceCell::new(),
             last_active: OnceCell::new(),
         };
-        analysis.fails = analysis.always_failing();
+        analysis.failing_blocks = analysis.always_failing_blocks();
         analysis
     }
 
     /// Returns whether the unit never returns, whatever its input.
     pub(super) fn always_fails(&self) -> bool {
-        self.fails.contains(0)
+        self.failing_blocks.contains(0)
     }
 
     /// Returns the given positions and all positions that are reachable from them.
-    pub(super) fn at_or_after(&self, positions: &[FlowPosition]) -> FixedBitSet {
+    pub(super) fn positions_reachable_from(&self, positions: &[FlowPosition]) -> FixedBitSet {
         let control = &self.unit.flow.control;
         let mut reachable_positions = FixedBitSet::with_capacity(self.unit.flow.statements.len());
         let mut successors: Vec<BlockId> = Vec::new();
@@ -166,10 +166,10 @@ impl<'u> BackwardAnalysis<'u> {
 
     /// Returns whether control may reach a statement and continue after it without failing.
     pub(super) fn may_pass(&self, position: FlowPosition) -> bool {
-        !self.fails.contains(self.unit.flow.control.block_of[position].index())
+        !self.failing_blocks.contains(self.unit.flow.control.block_of[position].index())
     }
 
-    fn always_failing(&self) -> FixedBitSet {
+    fn always_failing_blocks(&self) -> FixedBitSet {
         let control = &self.unit.flow.control;
         let mut failing_blocks = FixedBitSet::with_capacity(control.blocks.len());
         for (&position, &is_action_only) in &self.failures.certain {
@@ -213,172 +213,176 @@ impl<'u> BackwardAnalysis<'u> {
     }
 
     /// Returns the precondition on entry to the unit, or `None` if it cannot be computed.
-    pub(super) fn on_entry(&self, question: &Goal) -> Option<Precondition> {
-        self.on_entry_in_part(question).ok().map(|(precondition, _)| precondition)
+    pub(super) fn entry_precondition(&self, question: &Goal) -> Option<Precondition> {
+        self.partial_entry_precondition(question).ok().map(|(precondition, _)| precondition)
     }
 
     /// Returns the precondition on entry to the unit and, if part of it became unknown, the reason. Returns an error if
     /// the whole precondition became unknown.
-    pub(super) fn on_entry_in_part(&self, question: &Goal) -> Result<(Precondition, Option<GivenUp>), GivenUp> {
+    pub(super) fn partial_entry_precondition(
+        &self,
+        question: &Goal,
+    ) -> Result<(Precondition, Option<UndecidedReason>), UndecidedReason> {
         let control = &self.unit.flow.control;
         if control.blocks.is_empty() || limits::reached!(MAX_WORK_OF_UNIT, self.work_left.get() == 0) {
-            return Err(GivenUp::TooLarge);
+            return Err(UndecidedReason::TooLarge);
         }
         let count = control.blocks.len();
-        let relevant_blocks = match &question.at {
+        let relevant_blocks = match &question.target {
             None => {
                 let mut all_blocks = FixedBitSet::with_capacity(count);
                 all_blocks.insert_range(..);
                 Rc::new(all_blocks)
             }
-            Some((position, ..)) => self.leading_to(control.block_of[*position]),
+            Some((position, ..)) => self.blocks_reaching(control.block_of[*position]),
         };
         let mut propagation = Propagation {
-            of: self,
-            question,
-            leads_there: relevant_blocks,
-            known: index_vec![None; count],
-            going_on: index_vec![None; count],
+            analysis: self,
+            goal: question,
+            blocks_reaching_goal: relevant_blocks,
+            preconditions: index_vec![None; count],
+            back_edge_preconditions: index_vec![None; count],
             depth: 0,
             work: 0,
-            is_given_up: false,
-            lost: None,
-            unknown: OnceCell::new(),
-            arbitrary: OnceCell::new(),
-            tangled: None,
+            has_given_up: false,
+            loss_reason: None,
+            unknown_placeholder: OnceCell::new(),
+            failure_placeholder: OnceCell::new(),
+            irreducible_precondition: None,
         };
-        let precondition = propagation.entering(BlockId::new(0));
-        let precondition = propagation.results(precondition);
+        let precondition = propagation.entering_block(BlockId::new(0));
+        let precondition = propagation.returned_value(precondition);
         self.work_left.set(self.work_left.get().saturating_sub(propagation.work));
-        if propagation.is_given_up {
-            Err(propagation.lost.unwrap_or(GivenUp::TooLarge))
+        if propagation.has_given_up {
+            Err(propagation.loss_reason.unwrap_or(UndecidedReason::TooLarge))
         } else {
-            Ok((precondition, propagation.lost))
+            Ok((precondition, propagation.loss_reason))
         }
     }
 }
 
 impl BackwardAnalysis<'_> {
     /// Returns the blocks from which `block` is reachable.
-    fn leading_to(&self, block: BlockId) -> Rc<FixedBitSet> {
-        let find = || Rc::new(self.unit.flow.control.leading_to(block));
-        Rc::clone(self.leading_to.borrow_mut().entry(block).or_insert_with(find))
+    fn blocks_reaching(&self, block: BlockId) -> Rc<FixedBitSet> {
+        let find = || Rc::new(self.unit.flow.control.blocks_reaching(block));
+        Rc::clone(self.reaching_blocks.borrow_mut().entry(block).or_insert_with(find))
     }
 
     /// Returns the variables that a loop may change.
-    pub(super) fn changed(&self, header: BlockId, blocks: &FixedBitSet) -> Rc<LoopChanges> {
-        let find = || Rc::new(self.unit.changes.in_blocks(blocks));
-        Rc::clone(self.changed.borrow_mut().entry(header).or_insert_with(find))
+    pub(super) fn loop_changes(&self, header: BlockId, blocks: &FixedBitSet) -> Rc<LoopChanges> {
+        let find = || Rc::new(self.unit.changes.changes_in_blocks(blocks));
+        Rc::clone(self.loop_changes.borrow_mut().entry(header).or_insert_with(find))
     }
 }
 
 impl Propagation<'_> {
     /// Returns the precondition for entering a block. If the block is a loop header, control comes from outside the
     /// loop.
-    fn entering(&mut self, block: BlockId) -> Precondition {
-        if self.of.loops.is_irreducible(block) && self.leads_there.contains(block.index()) {
-            if self.tangled.is_none() {
-                let first = self.of.unit.flow.control.blocks[block].first;
-                self.tangled = self.lose(GivenUp::JumpIntoLoop, first);
+    fn entering_block(&mut self, block: BlockId) -> Precondition {
+        if self.analysis.loops.is_irreducible(block) && self.blocks_reaching_goal.contains(block.index()) {
+            if self.irreducible_precondition.is_none() {
+                let first = self.analysis.unit.flow.control.blocks[block].first;
+                self.irreducible_precondition = self.give_up(UndecidedReason::JumpIntoLoop, first);
             }
-            return self.tangled.clone();
+            return self.irreducible_precondition.clone();
         }
-        if self.of.loops.blocks(block).is_none() {
-            return self.block(block);
+        if self.analysis.loops.blocks(block).is_none() {
+            return self.block_precondition(block);
         }
-        let (precondition, unit) = (self.entering_loop(block)?, self.of.unit);
-        Some(unit.statements.before_implicit(precondition, unit.flow.control.blocks[block].first))
+        let (precondition, unit) = (self.entering_loop(block)?, self.analysis.unit);
+        Some(unit.statements.before_implicit_effects(precondition, unit.flow.control.blocks[block].first))
     }
 
     /// Returns the precondition on the edge from one block to another.
-    pub(super) fn along(&mut self, from: BlockId, to: BlockId) -> Precondition {
-        match self.of.loops.blocks(to) {
+    pub(super) fn edge_precondition(&mut self, from: BlockId, to: BlockId) -> Precondition {
+        match self.analysis.loops.blocks(to) {
             Some(blocks) if blocks.contains(from.index()) => {
-                self.going_on[to].clone().unwrap_or_else(|| Some(build::logical(true)))
+                self.back_edge_preconditions[to].clone().unwrap_or_else(|| Some(build::logical(true)))
             }
-            _ => self.entering(to),
+            _ => self.entering_block(to),
         }
     }
 
     /// Returns the precondition at the start of a block.
-    pub(super) fn block(&mut self, block: BlockId) -> Precondition {
-        if self.is_given_up {
+    pub(super) fn block_precondition(&mut self, block: BlockId) -> Precondition {
+        if self.has_given_up {
             return None;
         }
-        if let Some(cached_precondition) = &self.known[block] {
+        if let Some(cached_precondition) = &self.preconditions[block] {
             return cached_precondition.clone();
         }
-        let precondition = if !self.leads_there.contains(block.index()) {
+        let precondition = if !self.blocks_reaching_goal.contains(block.index()) {
             // The goal is not reachable from this block.
-            self.otherwise(self.of.fails.contains(block.index()))
+            self.off_target_precondition(self.analysis.failing_blocks.contains(block.index()))
         } else if limits::exceeds!(self.depth, MAX_DEPTH) {
-            self.is_given_up = true;
+            self.has_given_up = true;
             None
         } else {
             self.depth += 1;
-            let precondition = self.through(block);
+            let precondition = self.through_block(block);
             self.depth -= 1;
             precondition
         };
-        self.known[block] = Some(precondition.clone());
+        self.preconditions[block] = Some(precondition.clone());
         precondition
     }
 
     /// Returns the precondition at a point from which the target statement cannot be reached. `is_failing` is set if the
     /// path fails there.
-    fn otherwise(&self, is_failing: bool) -> Precondition {
-        if !is_failing || self.question.covers_all_paths {
-            return Some(self.question.at_return.clone()).filter(|_| self.question.at.is_some() || !is_failing);
+    fn off_target_precondition(&self, is_failing: bool) -> Precondition {
+        if !is_failing || self.goal.covers_all_paths {
+            return Some(self.goal.at_return.clone()).filter(|_| self.goal.target.is_some() || !is_failing);
         }
         None
     }
 
-    fn through(&mut self, block: BlockId) -> Precondition {
-        let unit = self.of.unit;
+    fn through_block(&mut self, block: BlockId) -> Precondition {
+        let unit = self.analysis.unit;
         let basic_block = unit.flow.control.blocks[block];
-        let mut precondition = self.after(block);
+        let mut precondition = self.block_postcondition(block);
         let mut next = Some(basic_block.last);
         while let Some(position) = next {
             next = self.previous_statement(position, basic_block.first);
             let size = precondition.as_ref().map_or(0, Formula::size);
-            precondition = self.statement(position, precondition);
-            if self.question.at.as_ref().is_some_and(|(target, ..)| *target != position) {
-                precondition =
-                    precondition.map(|precondition| self.of.failures.unless_ended(unit, position, precondition));
+            precondition = self.statement_precondition(position, precondition);
+            if self.goal.target.as_ref().is_some_and(|(target, ..)| *target != position) {
+                precondition = precondition
+                    .map(|precondition| self.analysis.failures.weaken_for_normal_end(unit, position, precondition));
             }
-            precondition = precondition.map(|precondition| unit.statements.before_implicit(precondition, position));
+            precondition =
+                precondition.map(|precondition| unit.statements.before_implicit_effects(precondition, position));
             let may_shrink =
                 |precondition: &Formula| position == basic_block.first || precondition.size() > size.max(MAX_SIZE / 4);
             precondition = precondition.map(|precondition| {
-                if may_shrink(&precondition) { self.reduced(position, precondition) } else { precondition }
+                if may_shrink(&precondition) { self.simplify_with_facts(position, precondition) } else { precondition }
             });
-            let largest = if limits::exceeds!(self.work, MAX_WORK) { MAX_LATE } else { MAX_SIZE };
+            let largest = if limits::exceeds!(self.work, MAX_WORK) { MAX_LATE_SIZE } else { MAX_SIZE };
             if let Some(large) = precondition.take_if(|precondition| limits::exceeds!(precondition.size(), largest)) {
-                if self.question.is_all_or_nothing {
-                    self.is_given_up = true;
+                if self.goal.is_all_or_nothing {
+                    self.has_given_up = true;
                     break;
                 }
                 precondition = self.without_large_parts(&large, largest / 2, position);
             }
         }
         self.work += u64::from(precondition.as_ref().map_or(1, Formula::size));
-        let work_limit = if self.question.at.is_some() { MAX_WORK + MAX_WORK / 4 } else { MAX_WORK };
-        self.is_given_up |= limits::exceeds!(self.work, work_limit);
+        let work_limit = if self.goal.target.is_some() { MAX_WORK + MAX_WORK / 4 } else { MAX_WORK };
+        self.has_given_up |= limits::exceeds!(self.work, work_limit);
         precondition
     }
 
     /// Records why the propagation gives up, and returns an unknown condition or value as the precondition.
-    fn lose(&mut self, reason: GivenUp, position: FlowPosition) -> Precondition {
-        self.lost.get_or_insert(reason);
-        if self.question.at.is_none() {
+    fn give_up(&mut self, reason: UndecidedReason, position: FlowPosition) -> Precondition {
+        self.loss_reason.get_or_insert(reason);
+        if self.goal.target.is_none() {
             return Some(self.unknown_value(position));
         }
-        Some(self.of.unit.unknowns.truth(self.of.unit.flow.statements[position]))
+        Some(self.analysis.unit.unknowns.fresh_logical(self.analysis.unit.flow.statements[position]))
     }
 
     /// Drops the largest parts of a condition until its size is at most `max_size`. The smaller parts stay exact.
     fn without_large_parts(&mut self, large: &Formula, max_size: u32, position: FlowPosition) -> Precondition {
-        let unknown_part = self.lose(GivenUp::TooLarge, position)?;
+        let unknown_part = self.give_up(UndecidedReason::TooLarge, position)?;
         let mut sizes: Vec<u32> = large.conjuncts().iter().map(Formula::size).collect();
         sizes.sort_unstable();
         let mut total = 0;
@@ -392,47 +396,51 @@ impl Propagation<'_> {
     }
 
     /// Returns the postcondition of the last statement of a block.
-    fn after(&mut self, block: BlockId) -> Precondition {
-        let unit = self.of.unit;
+    fn block_postcondition(&mut self, block: BlockId) -> Precondition {
+        let unit = self.analysis.unit;
         let last = unit.flow.control.blocks[block].last;
         let mut targets: Vec<BlockId> = unit.flow.control.successors(block).collect();
         targets.sort_unstable();
         if targets.is_empty() {
-            return Some(self.question.at_return.clone());
+            return Some(self.goal.at_return.clone());
         }
-        let needs: Vec<Precondition> = targets.iter().map(|&target| self.along(block, target)).collect();
+        let needs: Vec<Precondition> = targets.iter().map(|&target| self.edge_precondition(block, target)).collect();
         // If all paths have the same precondition, their conditions do not matter.
         let mut preconditions = needs.iter().flatten();
         let first = preconditions.next()?;
-        let may_fail = self.asks_number() && needs.iter().any(Option::is_none);
+        let may_fail = self.computes_non_logical_value() && needs.iter().any(Option::is_none);
         if preconditions.all(|precondition| precondition == first) && !may_fail {
             return Some(first.clone());
         }
         let conditions = edge_conditions(unit.lowering, last, &targets);
-        self.chosen(conditions.into_iter().zip(needs).collect())
+        self.combine_paths(conditions.into_iter().zip(needs).collect())
     }
 
     /// Returns the precondition of a statement.
-    pub(super) fn statement(&mut self, position: FlowPosition, after: Precondition) -> Precondition {
-        let unit = self.of.unit;
+    pub(super) fn statement_precondition(&mut self, position: FlowPosition, after: Precondition) -> Precondition {
+        let unit = self.analysis.unit;
         let id = unit.flow.statements[position];
-        let goal = match &self.question.at {
+        let goal = match &self.goal.target {
             Some((target, in_action, condition)) if *target == position => Some((*in_action, condition.clone())),
             _ => None,
         };
-        let failing = self.of.failures.certain.get(&position).copied();
+        let failing = self.analysis.failures.certain.get(&position).copied();
         let kind = &unit.tree.statements[id].kind;
         let StatementKind::If { condition, action } = kind else {
             if let Some((_, condition)) = goal {
                 return Some(condition);
             }
-            return if failing.is_some() { self.otherwise(true) } else { self.before(position, after) };
+            return if failing.is_some() {
+                self.off_target_precondition(true)
+            } else {
+                self.non_failing_precondition(position, after)
+            };
         };
         if let Some((false, condition)) = goal {
             return Some(condition);
         }
         if failing == Some(false) {
-            return self.otherwise(true);
+            return self.off_target_precondition(true);
         }
         let is_jump = matches!(action.kind, StatementKind::GoTo(_) | StatementKind::Cycle(_) | StatementKind::Exit(_));
         if is_jump {
@@ -447,11 +455,11 @@ impl Propagation<'_> {
         }
         let action_precondition = match goal {
             Some((_, condition)) => Some(condition),
-            None if failing == Some(true) => self.otherwise(true),
-            None if leaves => Some(self.question.at_return.clone()),
-            None => self.before(position, after.clone()),
+            None if failing == Some(true) => self.off_target_precondition(true),
+            None if leaves => Some(self.goal.at_return.clone()),
+            None => self.non_failing_precondition(position, after.clone()),
         };
-        let precondition = self.chosen(vec![
+        let precondition = self.combine_paths(vec![
             (unit.lowering.expression(id, condition), action_precondition),
             (super::connect::not(&unit.lowering.expression(id, condition)), after),
         ]);
@@ -460,19 +468,21 @@ impl Propagation<'_> {
 
     /// Returns the precondition of a statement for the postcondition `after`, assuming that the statement does not
     /// fail.
-    fn before(&self, position: FlowPosition, after: Precondition) -> Precondition {
-        let statements = self.of.unit.statements;
-        after.map(|after| if self.is_affected(position, &after) { statements.before(&after, position) } else { after })
+    fn non_failing_precondition(&self, position: FlowPosition, after: Precondition) -> Precondition {
+        let statements = self.analysis.unit.statements;
+        after.map(
+            |after| if self.is_affected(position, &after) { statements.precondition(&after, position) } else { after },
+        )
     }
 
     fn is_affected(&self, position: FlowPosition, formula: &Formula) -> bool {
-        !build::is_constant(formula) && self.of.unit.statements.may_affect(position, formula)
+        !build::is_constant(formula) && self.analysis.unit.statements.may_affect(position, formula)
     }
 }
 
 /// Combines the preconditions of several paths into one precondition. Each path comes with the condition under which it
 /// is taken. Paths without a precondition are omitted.
-pub(super) fn chosen(needs: Vec<(Formula, Precondition)>) -> Precondition {
+pub(super) fn combine_paths(needs: Vec<(Formula, Precondition)>) -> Precondition {
     let mut paths: Vec<(Formula, Formula)> =
         needs.into_iter().filter_map(|(condition, precondition)| Some((condition, precondition?))).collect();
     // Make a path without a precondition the default case, so that the others keep their own conditions.

@@ -27,7 +27,7 @@ pub enum RelationalOperator {
 
 impl RelationalOperator {
     /// Returns the operator's symbolic spelling, such as `<=`.
-    pub fn sign(self) -> &'static str {
+    pub fn symbol(self) -> &'static str {
         match self {
             RelationalOperator::Equal => "==",
             RelationalOperator::NotEqual => "/=",
@@ -76,7 +76,7 @@ impl RelationalOperator {
     }
 
     /// Returns whether the operator is `<`, `<=`, `>` or `>=`. These are false if an operand is NaN.
-    pub fn is_order(self) -> bool {
+    pub fn is_ordering(self) -> bool {
         !matches!(self, RelationalOperator::Equal | RelationalOperator::NotEqual)
     }
 }

@@ -4,7 +4,7 @@ use camfort_semantics::flow::{BlockId, FlowPosition, ends_program};
 use camfort_syntax::{Intent, StatementId, StatementKind, UnitKind};
 
 use super::build;
-use super::designator::base;
+use super::designator::root_variable;
 use super::failure::Failures;
 use super::formula::{Type, VariableRoot};
 use super::procedure::ProcedureContract;
@@ -22,7 +22,7 @@ pub(super) fn only_reports(unit: &BackwardUnit<'_>, procedure: &ProcedureContrac
     if unit.tree.units[unit.flow.unit].kind != UnitKind::Subroutine {
         return false;
     }
-    if procedure.changes.is_empty() && procedure.dummies.iter().all(|dummy| !dummy.is_changed) {
+    if procedure.changed_variables.is_empty() && procedure.dummies.iter().all(|dummy| !dummy.is_changed) {
         return true;
     }
     let has_result = procedure
@@ -62,7 +62,7 @@ pub(super) fn only_stops(unit: &BackwardUnit<'_>, failures: &Failures) -> bool {
             if ends_program(unit.tree, unit.resolved, id, kind) || failures.certain.get(&position) == Some(&false) {
                 continue 'blocks;
             }
-            if matches!(kind.executed(), StatementKind::Return(_)) || computes_result(unit, id) {
+            if matches!(kind.executed_statement(), StatementKind::Return(_)) || computes_result(unit, id) {
                 return false;
             }
         }
@@ -77,11 +77,13 @@ pub(super) fn only_stops(unit: &BackwardUnit<'_>, failures: &Failures) -> bool {
 /// Returns whether a statement assigns a computed value to a dummy argument or to the result of a function. Constants
 /// do not count, because stubs assign them only to silence compiler warnings.
 fn computes_result(unit: &BackwardUnit<'_>, id: StatementId) -> bool {
-    let StatementKind::Assignment { target, value } = unit.tree.statements[id].kind.executed() else { return false };
+    let StatementKind::Assignment { target, value } = unit.tree.statements[id].kind.executed_statement() else {
+        return false;
+    };
     let Some(subprogram) = unit.tree.subprogram(unit.flow.unit) else { return false };
     let result = subprogram.suffix.result.unwrap_or(subprogram.name).name;
     let is_result = target.parts.first().is_some_and(|part| part.name.name == result)
-        || matches!(unit.lowering.reference(id, target).as_ref().and_then(base), Some(VariableRoot::Dummy(_)));
+        || matches!(unit.lowering.reference(id, target).as_ref().and_then(root_variable), Some(VariableRoot::Dummy(_)));
     is_result && !build::is_constant(&unit.lowering.expression(id, value))
 }
 
@@ -89,7 +91,7 @@ fn computes_result(unit: &BackwardUnit<'_>, id: StatementId) -> bool {
 fn assigned_variables(unit: &BackwardUnit<'_>) -> Vec<VariableRoot> {
     let mut roots = Vec::new();
     for (position, &id) in unit.flow.statements.iter_enumerated() {
-        if !matches!(unit.tree.statements[id].kind.executed(), StatementKind::Call { .. }) {
+        if !matches!(unit.tree.statements[id].kind.executed_statement(), StatementKind::Call { .. }) {
             roots.extend(unit.changes.changed_at(position).iter().map(|&symbol| unit.variables.root(symbol)));
         }
     }

@@ -5,17 +5,17 @@ use camfort_semantics::flow::FlowPosition;
 
 use super::build::{self, merge};
 use super::formula::{Formula, Kind, Type};
-use super::propagate::{Precondition, Propagation, chosen};
+use super::propagate::{Precondition, Propagation, combine_paths};
 
 /// The maximum size of a failure condition that is recorded while a unit's returned value is computed.
-const MAX_SIZE: u32 = 8;
+const MAX_FAILURE_CONDITION_SIZE: u32 = 8;
 
 impl Propagation<'_> {
     /// Combines the preconditions of several paths into one precondition. Each path comes with the condition under
     /// which it is taken.
-    pub(super) fn chosen(&self, mut needs: Vec<(Formula, Precondition)>) -> Precondition {
-        if !self.asks_number() {
-            return chosen(needs);
+    pub(super) fn combine_paths(&self, mut needs: Vec<(Formula, Precondition)>) -> Precondition {
+        if !self.computes_non_logical_value() {
+            return combine_paths(needs);
         }
         let failing: Vec<Formula> = needs
             .iter()
@@ -23,52 +23,61 @@ impl Propagation<'_> {
             .map(|(condition, _)| condition.clone())
             .collect();
         for (_, precondition) in &mut needs {
-            precondition.take_if(|precondition| self.is_arbitrary(precondition));
+            precondition.take_if(|precondition| self.is_failure_placeholder(precondition));
         }
-        let result = chosen(needs)?;
+        let result = combine_paths(needs)?;
         // A failure for other values of a status matters to the code that sets the status.
         let is_status_test = |condition: &&Formula| match condition.kind() {
-            Kind::Compare(_, left, right) if build::is_constant(right) && condition.size() <= MAX_SIZE => {
+            Kind::Compare(_, left, right)
+                if build::is_constant(right) && condition.size() <= MAX_FAILURE_CONDITION_SIZE =>
+            {
                 matches!(left.kind(), Kind::Value(variable) if result.mentions(&variable.root))
             }
             _ => false,
         };
         let status_tests = failing.iter().filter(is_status_test);
-        Some(status_tests.fold(result.clone(), |value, condition| merge(condition, self.arbitrary(&value), &value)))
+        Some(
+            status_tests
+                .fold(result.clone(), |value, condition| merge(condition, self.failure_placeholder(&value), &value)),
+        )
     }
 
     /// Returns whether this propagation computes a non-logical value, such as an integer result, rather than a
     /// condition.
-    pub(super) fn asks_number(&self) -> bool {
-        self.question.at.is_none() && self.question.at_return.type_() != Type::Logical
+    pub(super) fn computes_non_logical_value(&self) -> bool {
+        self.goal.target.is_none() && self.goal.at_return.type_() != Type::Logical
     }
 
     /// Returns the placeholder that stands for the returned value on paths where the unit fails and so returns nothing.
-    fn arbitrary(&self, prototype: &Formula) -> &Formula {
-        let location = || self.of.unit.unknowns.location_of(self.of.unit.flow.statements[FlowPosition::new(0)]);
-        self.arbitrary.get_or_init(|| self.of.unit.unknowns.value("", location(), prototype.type_(), prototype.rank()))
+    fn failure_placeholder(&self, prototype: &Formula) -> &Formula {
+        let location =
+            || self.analysis.unit.unknowns.location_of(self.analysis.unit.flow.statements[FlowPosition::new(0)]);
+        self.failure_placeholder.get_or_init(|| {
+            self.analysis.unit.unknowns.fresh_value("", location(), prototype.type_(), prototype.rank())
+        })
     }
 
     /// Returns whether a value is the placeholder for a failing path.
-    pub(super) fn is_arbitrary(&self, value: &Formula) -> bool {
-        self.arbitrary.get().is_some_and(|arbitrary| value == arbitrary)
+    pub(super) fn is_failure_placeholder(&self, value: &Formula) -> bool {
+        self.failure_placeholder.get().is_some_and(|arbitrary| value == arbitrary)
     }
 
     /// Removes the placeholders for failing paths from a returned value. The value becomes unknown if a placeholder
     /// remains.
-    pub(super) fn results(&self, precondition: Precondition) -> Precondition {
-        let Some(arbitrary) = self.arbitrary.get() else { return precondition };
-        let value = self.without_arbitrary(&precondition?);
+    pub(super) fn returned_value(&self, precondition: Precondition) -> Precondition {
+        let Some(arbitrary) = self.failure_placeholder.get() else { return precondition };
+        let value = self.without_failure_placeholders(&precondition?);
         let is_left = value.any_node(&mut |node| node == arbitrary);
         Some(if is_left { self.unknown_value(FlowPosition::new(0)) } else { value })
     }
 
-    fn without_arbitrary(&self, value: &Formula) -> Formula {
+    fn without_failure_placeholders(&self, value: &Formula) -> Formula {
         let Kind::Call(name, parts) = value.kind() else { return value.clone() };
         match (&**name, parts.as_slice()) {
             ("merge", [when_true, when_false, mask]) => {
-                let (when_true, when_false) = (self.without_arbitrary(when_true), self.without_arbitrary(when_false));
-                match (self.is_arbitrary(&when_true), self.is_arbitrary(&when_false)) {
+                let (when_true, when_false) =
+                    (self.without_failure_placeholders(when_true), self.without_failure_placeholders(when_false));
+                match (self.is_failure_placeholder(&when_true), self.is_failure_placeholder(&when_false)) {
                     (true, _) => when_false,
                     (_, true) => when_true,
                     _ => merge(mask, &when_true, &when_false),
@@ -81,16 +90,16 @@ impl Propagation<'_> {
     /// Returns the unknown value that is used where the returned value cannot be computed. All paths share it, because
     /// only one path is taken.
     pub(super) fn unknown_value(&self, position: FlowPosition) -> Formula {
-        let (value, unit) = (&self.question.at_return, self.of.unit);
+        let (value, unit) = (&self.goal.at_return, self.analysis.unit);
         let new = || {
-            unit.unknowns.value(
+            unit.unknowns.fresh_value(
                 "",
                 unit.unknowns.location_of(unit.flow.statements[position]),
                 value.type_(),
                 value.rank(),
             )
         };
-        self.unknown.get_or_init(new).clone()
+        self.unknown_placeholder.get_or_init(new).clone()
     }
 }
 
@@ -112,6 +121,6 @@ pub(super) fn known_choices(value: &Formula, unknown: &dyn Fn(&Formula) -> Formu
 }
 
 /// Returns whether a result of `known_choices` is a MERGE, and so is at least partly known.
-pub(super) fn is_known_in_part(value: &Formula) -> bool {
+pub(super) fn is_partly_known(value: &Formula) -> bool {
     matches!(value.kind(), Kind::Call(name, _) if &**name == "merge")
 }

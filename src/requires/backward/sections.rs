@@ -12,13 +12,13 @@ pub fn as_section(counter: &QuantifiedRange, body: &Formula) -> Option<Formula> 
         return None;
     }
     let result = section(counter, body)?;
-    let is_left = result.any_node(&mut |node| *node.kind() == Kind::Bound(counter.number));
+    let is_left = result.any_node(&mut |node| *node.kind() == Kind::BoundVariable(counter.id));
     (result.rank() > 0 && !is_left).then_some(result)
 }
 
 /// Rewrites an elementwise expression in terms of sections. Returns `None` if it is not elementwise.
 fn section(counter: &QuantifiedRange, formula: &Formula) -> Option<Formula> {
-    let bound = Formula::new(Kind::Bound(counter.number));
+    let bound = Formula::new(Kind::BoundVariable(counter.id));
     if !formula.any_node(&mut |node| *node == bound) {
         return (formula.rank() == 0).then(|| formula.clone());
     }
@@ -27,7 +27,7 @@ fn section(counter: &QuantifiedRange, formula: &Formula) -> Option<Formula> {
         Kind::Element(array, subscripts) => {
             let is_moving = |subscript: &&FormulaSubscript| {
                 let mut moves = false;
-                subscript.each_part(&mut |part| moves = moves || part.any_node(&mut |node| *node == bound));
+                subscript.for_each_child(&mut |part| moves = moves || part.any_node(&mut |node| *node == bound));
                 moves
             };
             let varying_dimensions: Vec<usize> = subscripts
@@ -71,7 +71,7 @@ fn section(counter: &QuantifiedRange, formula: &Formula) -> Option<Formula> {
         | Kind::Value(_)
         | Kind::Input(_)
         | Kind::Unknown(_)
-        | Kind::Bound(_)
+        | Kind::BoundVariable(_)
         | Kind::Substring(..)
         | Kind::Array(_)
         | Kind::Equivalent(..) => None,
@@ -80,7 +80,7 @@ fn section(counter: &QuantifiedRange, formula: &Formula) -> Option<Formula> {
 
 /// Replaces the counter in an array comparison with a section: `a(i,:) > 0` for all `i` becomes `a(1:n,:) > 0`.
 fn section_of_mask(counter: &QuantifiedRange, mask: &Formula) -> Option<Formula> {
-    let bound = Formula::new(Kind::Bound(counter.number));
+    let bound = Formula::new(Kind::BoundVariable(counter.id));
     let Kind::Compare(relation, left, right) = mask.kind() else { return None };
     if right.rank() != 0 || right.any_node(&mut |node| *node == bound) {
         return None;
@@ -105,13 +105,13 @@ fn triplet(
     index: &Formula,
 ) -> Option<FormulaSubscript> {
     let sum = Linear::new(index)?;
-    if sum.factor(bound) != 1 {
+    if sum.coefficient(bound) != 1 {
         return None;
     }
     let end = |value: &Formula| {
         let distance = arithmetic(FormulaOperator::Subtract, index.clone(), bound.clone());
         let end_value = arithmetic(FormulaOperator::Add, value.clone(), distance);
-        Linear::new(&end_value).map_or(end_value, |sum| sum.formula())
+        Linear::new(&end_value).map_or(end_value, |sum| sum.to_formula())
     };
     let (first, last) = (end(&counter.first), end(&counter.last));
     let is_extent = |formula: &Formula| {

@@ -14,7 +14,7 @@ use super::connect::any;
 use super::ends::normal_ends;
 use super::failure::{Failure, Failures};
 use super::formula::{Formula, Kind, SourceLocation, Type};
-use super::procedure::{GivenUp, Requirement};
+use super::procedure::{Requirement, UndecidedReason};
 use super::propagate::BackwardAnalysis;
 use super::relation::RelationalOperator;
 use super::unit::{BackwardUnit, Callee};
@@ -35,22 +35,25 @@ pub(super) fn failures(unit: &BackwardUnit<'_>, options: &FailureOptions) -> Fai
             _ => (statement, false),
         };
         let site = FailingStatement { unit, options, position, id, is_in_action };
-        site.functions(&mut failures);
-        site.action(action, &mut failures, &mut texts);
+        site.add_function_failures(&mut failures);
+        site.add_action_failures(action, &mut failures, &mut texts);
     }
     for failure in texts {
-        if options.stop_text || failure.is_in_action || is_governed(unit, &failures, failure.position) {
+        if options.is_stop_message_failure
+            || failure.is_in_action
+            || is_conditional_or_reporting(unit, &failures, failure.position)
+        {
             failures.add(failure);
         }
     }
     failures.all.sort_by_key(|failure| failure.position);
-    failures.ends = normal_ends(unit, &failures);
+    failures.normal_ends = normal_ends(unit, &failures);
     failures
 }
 
 /// Returns whether a STOP is conditional, or is in a subprogram that only reports and stops.
-fn is_governed(unit: &BackwardUnit<'_>, failures: &Failures, position: FlowPosition) -> bool {
-    if reports_only(unit) {
+fn is_conditional_or_reporting(unit: &BackwardUnit<'_>, failures: &Failures, position: FlowPosition) -> bool {
+    if only_prints_and_stops(unit) {
         return true;
     }
     let control = &unit.flow.control;
@@ -77,7 +80,7 @@ fn is_governed(unit: &BackwardUnit<'_>, failures: &Failures, position: FlowPosit
 }
 
 /// Returns whether a subprogram contains only output and STOP statements.
-fn reports_only(unit: &BackwardUnit<'_>) -> bool {
+fn only_prints_and_stops(unit: &BackwardUnit<'_>) -> bool {
     let is_subprogram = matches!(unit.tree.units[unit.flow.unit].kind, UnitKind::Subroutine | UnitKind::Function);
     let is_reporting = |id: &StatementId| {
         let kind = &unit.tree.statements[*id].kind;
@@ -118,20 +121,28 @@ struct FailingStatement<'u> {
 impl FailingStatement<'_> {
     fn failure(&self, condition: Formula, location: SourceLocation, message: Option<String>) -> Failure {
         let (position, is_in_action) = (self.position, self.is_in_action);
-        Failure { position, is_in_action, condition, at: location, message, via: Vec::new(), is_one_of_several: false }
+        Failure {
+            position,
+            is_in_action,
+            condition,
+            location,
+            message,
+            call_chain: Vec::new(),
+            has_ambiguous_callee: false,
+        }
     }
 
-    fn action(&self, statement: &Statement, failures: &mut Failures, texts: &mut Vec<Failure>) {
+    fn add_action_failures(&self, statement: &Statement, failures: &mut Failures, texts: &mut Vec<Failure>) {
         let location = || self.unit.unknowns.location(statement.span);
         if let StatementKind::Call { procedure } = &statement.kind {
-            return self.call(procedure, location(), failures);
+            return self.add_call_failures(procedure, location(), failures);
         }
-        let StatementKind::Stop { error, code, .. } = &statement.kind else { return };
+        let StatementKind::Stop { is_error_stop: error, code, .. } = &statement.kind else { return };
         let code = code.as_ref().map(|code| self.unit.lowering.expression(self.id, code));
-        let certain_failure = self.failure(build::logical(false), location(), code.as_ref().and_then(text_of));
+        let certain_failure = self.failure(build::logical(false), location(), code.as_ref().and_then(string_value));
         match code.as_ref().map(Formula::type_) {
             _ if *error => failures.add(certain_failure),
-            Some(Type::Integer(_)) => self.unless_zero(code, certain_failure.at, failures),
+            Some(Type::Integer(_)) => self.add_exit_code_failure(code, certain_failure.location, failures),
             Some(_) => texts.push(certain_failure),
             None => {
                 let report = StopReport::new(self.unit.tree, self.unit.flow.statements.as_raw_slice(), self.id);
@@ -143,7 +154,7 @@ impl FailingStatement<'_> {
     }
 
     /// Records a failure that happens unless the exit code is 0.
-    fn unless_zero(&self, code: Option<Formula>, location: SourceLocation, failures: &mut Failures) {
+    fn add_exit_code_failure(&self, code: Option<Formula>, location: SourceLocation, failures: &mut Failures) {
         let Some(code) = code else { return };
         let condition = build::compare(RelationalOperator::Equal, code, build::integer(0));
         if !condition.is_logical(true) {
@@ -151,24 +162,24 @@ impl FailingStatement<'_> {
         }
     }
 
-    fn call(&self, procedure: &Reference, location: SourceLocation, failures: &mut Failures) {
+    fn add_call_failures(&self, procedure: &Reference, location: SourceLocation, failures: &mut Failures) {
         let unit = self.unit;
         let Some(part) = procedure.parts.last() else { return };
         let name = unit.tree.names.text(part.name.name);
-        let message = || self.texts(procedure);
+        let message = || self.string_arguments(procedure);
         if let Some(fatal) = self.options.fatal_procedure(name) {
-            if let Some(condition) = self.of_fatal(fatal, procedure) {
+            if let Some(condition) = self.fatal_call_condition(fatal, procedure) {
                 failures.add(self.failure(condition, location, message()));
             }
             return;
         }
-        if let Some(callee) = unit.changes.subroutine(self.id)
-            && let Some(contract) = callee.procedure.as_ref().filter(|contract| !contract.is_one_of_several)
+        if let Some(callee) = unit.changes.subroutine_call(self.id)
+            && let Some(contract) = callee.contract.as_ref().filter(|contract| !contract.is_merged)
         {
             if contract.always_fails {
                 failures.add(self.failure(build::logical(false), location, message()));
             } else {
-                self.needed(callee, &location, &mut failures.too_deep)
+                self.inherited_failures(callee, &location, &mut failures.too_deep_calls)
                     .into_iter()
                     .for_each(|failure| failures.add(failure));
             }
@@ -178,31 +189,35 @@ impl FailingStatement<'_> {
             Some(Termination::Abort) => failures.add(self.failure(build::logical(false), location, None)),
             Some(Termination::Exit) => {
                 let code = procedure.arguments().find_map(|argument| argument.expression());
-                self.unless_zero(code.map(|code| unit.lowering.expression(self.id, code)), location, failures);
+                self.add_exit_code_failure(
+                    code.map(|code| unit.lowering.expression(self.id, code)),
+                    location,
+                    failures,
+                );
             }
             Some(Termination::LibraryAbort | Termination::ReplaceableHandler) => {
                 let is_one_of_several = unit.callees.has_namesakes(name);
                 let failure = self.failure(build::logical(false), location, message());
-                failures.add(Failure { is_one_of_several, ..failure });
+                failures.add(Failure { has_ambiguous_callee: is_one_of_several, ..failure });
             }
             None => {}
         }
     }
 
     /// Returns the character constants that are passed in a call.
-    fn texts(&self, procedure: &Reference) -> Option<String> {
+    fn string_arguments(&self, procedure: &Reference) -> Option<String> {
         let arguments = procedure.parts.last()?.lists.iter().flat_map(|list| &list.items);
         let arguments = arguments.filter_map(|item| item.expression());
-        let texts = arguments.filter_map(|argument| text_of(&self.unit.lowering.expression(self.id, argument)));
+        let texts = arguments.filter_map(|argument| string_value(&self.unit.lowering.expression(self.id, argument)));
         Some(texts.collect::<Vec<_>>().join(": ")).filter(|text| !text.is_empty())
     }
 
     /// Returns the condition under which a call does not fail, given that the configuration lists its procedure as
     /// fatal.
-    fn of_fatal(&self, fatal: &FatalProcedure, procedure: &Reference) -> Option<Formula> {
+    fn fatal_call_condition(&self, fatal: &FatalProcedure, procedure: &Reference) -> Option<Formula> {
         let Some(fatal_argument) = &fatal.only_if else { return Some(build::logical(false)) };
         let unit = self.unit;
-        let dummies = unit.changes.subroutine(self.id).and_then(|callee| callee.procedure.as_ref());
+        let dummies = unit.changes.subroutine_call(self.id).and_then(|callee| callee.contract.as_ref());
         let position = dummies
             .and_then(|contract| contract.dummies.iter().position(|dummy| dummy.name == fatal_argument.argument));
         let (actual, value) = fatal_argument.comparison(&unit.tree.names, procedure, position)?;
@@ -217,15 +232,15 @@ impl FailingStatement<'_> {
 
     /// Returns the failures that a call inherits from its callee. Adds the call to `too_deep` if any failures are
     /// omitted.
-    fn needed(
+    fn inherited_failures(
         &self,
         callee: &Callee<'_>,
         location: &SourceLocation,
         too_deep: &mut Vec<SourceLocation>,
     ) -> Vec<Failure> {
-        let Some(procedure) = &callee.procedure else { return Vec::new() };
-        let is_near = |requirement: &&Requirement| requirement.via.len() < MAX_CALL_DEPTH;
-        if procedure.undecided.iter().any(|undecided| undecided.reason == GivenUp::TooDeep)
+        let Some(procedure) = &callee.contract else { return Vec::new() };
+        let is_near = |requirement: &&Requirement| requirement.call_chain.len() < MAX_CALL_DEPTH;
+        if procedure.undecided.iter().any(|undecided| undecided.reason == UndecidedReason::TooDeep)
             || procedure.requirements.iter().any(|requirement| !is_near(&requirement))
         {
             limits::report!(MAX_CALL_DEPTH);
@@ -235,46 +250,47 @@ impl FailingStatement<'_> {
         let Some(binding) = binding.flatten() else { return Vec::new() };
         // An approximate requirement is passed on to the direct caller only.
         let is_passed_on =
-            |requirement: &&Requirement| requirement.via.is_empty() || !requirement.condition.has_unknown();
+            |requirement: &&Requirement| requirement.call_chain.is_empty() || !requirement.condition.has_unknown();
         let passed_on = procedure.requirements.iter().filter(is_near).filter(is_passed_on);
         // A STOP without a message reports the strings that the last call on its path passes.
-        let texts = || self.texts(callee.site.reference?);
+        let texts = || self.string_arguments(callee.site.reference?);
         let bound = passed_on.map(|requirement| Failure {
             position: self.position,
             is_in_action: self.is_in_action,
-            condition: binding.formula(&requirement.condition),
-            at: requirement.at.clone(),
+            condition: binding.translate(&requirement.condition),
+            location: requirement.location.clone(),
             message: requirement.message.clone().or_else(texts),
-            via: std::iter::once(location.clone()).chain(requirement.via.iter().cloned()).collect(),
-            is_one_of_several: requirement.is_one_of_several,
+            call_chain: std::iter::once(location.clone()).chain(requirement.call_chain.iter().cloned()).collect(),
+            has_ambiguous_callee: requirement.has_ambiguous_callee,
         });
-        let is_relevant =
-            |failure: &Failure| !failure.condition.is_logical(true) && !binding.speaks_of_absent(&failure.condition);
+        let is_relevant = |failure: &Failure| {
+            !failure.condition.is_logical(true) && !binding.mentions_absent_argument(&failure.condition)
+        };
         bound.filter(is_relevant).collect()
     }
 
     /// Adds the failures that may occur in this statement's function references, defined operations and defined
     /// assignment.
-    fn functions(&self, failures: &mut Failures) {
+    fn add_function_failures(&self, failures: &mut Failures) {
         let unit = self.unit;
         let kind = &unit.tree.statements[self.id].kind;
         let in_condition = if let StatementKind::If { condition, .. } = kind { Some(condition.span) } else { None };
-        let operations = unit.callees.operations(self.id);
-        for callee in unit.changes.functions(self.id).chain(&operations) {
+        let operations = unit.callees.defined_operations(self.id);
+        for callee in unit.changes.function_references(self.id).chain(&operations) {
             let span = callee.site.span;
             let location = unit.unknowns.location_of(self.id);
             let is_in_action = self.is_in_action && !in_condition.is_some_and(|condition| condition.encloses(span));
-            let is_always_evaluated = is_evaluated(kind, span);
+            let is_always_evaluated = is_always_evaluated(kind, span);
             let site = FailingStatement { is_in_action, ..*self };
-            let always_fails = callee.procedure.as_ref().is_some_and(|procedure| procedure.always_fails);
+            let always_fails = callee.contract.as_ref().is_some_and(|procedure| procedure.always_fails);
             let mut callee_failures = if always_fails {
                 vec![site.failure(build::logical(false), location, None)]
             } else {
-                site.needed(callee, &location, &mut failures.too_deep)
+                site.inherited_failures(callee, &location, &mut failures.too_deep_calls)
             };
             for failure in &mut callee_failures {
                 if !is_always_evaluated {
-                    failure.condition = any([unit.unknowns.truth(self.id), failure.condition.clone()]);
+                    failure.condition = any([unit.unknowns.fresh_logical(self.id), failure.condition.clone()]);
                 }
             }
             callee_failures.into_iter().for_each(|failure| failures.add(failure));
@@ -283,13 +299,13 @@ impl FailingStatement<'_> {
 }
 
 /// Returns the string that a formula denotes.
-fn text_of(formula: &Formula) -> Option<String> {
+fn string_value(formula: &Formula) -> Option<String> {
     if let Kind::Text(text) = formula.kind() { Some(text.trim().to_owned()) } else { None }
 }
 
 /// Returns whether the expression at a span is evaluated whenever its statement is executed. Evaluation may be skipped
 /// for a later operand of `.and.` or `.or.`, under a mask, and in a loop within the statement.
-fn is_evaluated(kind: &StatementKind, span: camfort_source::Span) -> bool {
+fn is_always_evaluated(kind: &StatementKind, span: camfort_source::Span) -> bool {
     if matches!(
         kind,
         StatementKind::Where { .. }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::build::{arithmetic, call, comparison, component, element, merge, negative};
+use super::build::{arithmetic, call, component, element, merge, negative, signed_comparison};
 use super::connect::{all, any, equivalent, not};
 use super::formula::{Formula, FormulaSubscript, Kind, NamelistInput, QuantifiedRange};
 
@@ -20,19 +20,19 @@ pub fn substitute(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<
         | Kind::Text(_)
         | Kind::Value(_)
         | Kind::Unknown(_)
-        | Kind::Bound(_) => formula.clone(),
+        | Kind::BoundVariable(_) => formula.clone(),
         Kind::Input(input) => {
-            let before = recurse(&input.before);
-            Formula::new(Kind::Input(Arc::new(NamelistInput { before, ..(**input).clone() })))
+            let before = recurse(&input.previous_value);
+            Formula::new(Kind::Input(Arc::new(NamelistInput { previous_value: before, ..(**input).clone() })))
         }
         Kind::Component(object, member) => {
-            unless_same(formula, object, recurse(object), |object| component(object, member.clone()))
+            rebuild_if_changed(formula, object, recurse(object), |object| component(object, member.clone()))
         }
         Kind::Element(array, subscripts) => {
             let mut is_unchanged = true;
             let mut recurse = |part: &Formula| {
                 let new_part = recurse(part);
-                is_unchanged &= new_part.is_same(part);
+                is_unchanged &= new_part.is_same_node(part);
                 new_part
             };
             let (array, subscripts) =
@@ -48,14 +48,14 @@ pub fn substitute(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<
         Kind::Call(name, arguments) => {
             let new_arguments: Vec<Formula> = arguments.iter().map(recurse).collect();
             match (&**name, new_arguments.as_slice()) {
-                _ if are_same(&new_arguments, arguments) => formula.clone(),
+                _ if are_same_nodes(&new_arguments, arguments) => formula.clone(),
                 ("merge", [when_true, when_false, mask]) => merge(mask, when_true, when_false),
                 _ => call(name, new_arguments),
             }
         }
         Kind::Arithmetic(operator, left, right) => {
             let (new_left, new_right) = (recurse(left), recurse(right));
-            if new_left.is_same(left) && new_right.is_same(right) {
+            if new_left.is_same_node(left) && new_right.is_same_node(right) {
                 formula.clone()
             } else {
                 arithmetic(*operator, new_left, new_right)
@@ -63,19 +63,19 @@ pub fn substitute(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<
         }
         Kind::Compare(relation, left, right) => {
             let (new_left, new_right) = (recurse(left), recurse(right));
-            if new_left.is_same(left) && new_right.is_same(right) {
+            if new_left.is_same_node(left) && new_right.is_same_node(right) {
                 formula.clone()
             } else {
-                comparison(*relation, new_left, new_right)
+                signed_comparison(*relation, new_left, new_right)
             }
         }
         Kind::Equivalent(left, right) => equivalent(&recurse(left), &recurse(right)),
-        Kind::Negative(operand) => unless_same(formula, operand, recurse(operand), negative),
-        Kind::Not(operand) => unless_same(formula, operand, recurse(operand), |operand| not(&operand)),
+        Kind::Negative(operand) => rebuild_if_changed(formula, operand, recurse(operand), negative),
+        Kind::Not(operand) => rebuild_if_changed(formula, operand, recurse(operand), |operand| not(&operand)),
         Kind::All(parts) | Kind::Any(parts) => {
             let new_parts: Vec<Formula> = parts.iter().map(recurse).collect();
             match formula.kind() {
-                _ if are_same(&new_parts, parts) => formula.clone(),
+                _ if are_same_nodes(&new_parts, parts) => formula.clone(),
                 Kind::All(_) => all(new_parts),
                 _ => any(new_parts),
             }
@@ -84,24 +84,29 @@ pub fn substitute(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<
             let range = [recurse(&counter.first), recurse(&counter.last), recurse(&counter.step)];
             let new_body = recurse(body);
             let is_unchanged =
-                new_body.is_same(body) && are_same(&range, [&counter.first, &counter.last, &counter.step]);
-            if is_unchanged { formula.clone() } else { again(counter, range, new_body) }
+                new_body.is_same_node(body) && are_same_nodes(&range, [&counter.first, &counter.last, &counter.step]);
+            if is_unchanged { formula.clone() } else { rebuild_quantifier(counter, range, new_body) }
         }
     }
 }
 
 /// Returns whether the substituted formulas `new_parts` are the same nodes as the original `parts`.
-pub(super) fn are_same<'f>(new_parts: &[Formula], parts: impl IntoIterator<Item = &'f Formula>) -> bool {
-    new_parts.iter().zip(parts).all(|(new_part, old_part)| new_part.is_same(old_part))
+pub(super) fn are_same_nodes<'f>(new_parts: &[Formula], parts: impl IntoIterator<Item = &'f Formula>) -> bool {
+    new_parts.iter().zip(parts).all(|(new_part, old_part)| new_part.is_same_node(old_part))
 }
 
-fn unless_same(formula: &Formula, part: &Formula, new_part: Formula, make: impl FnOnce(Formula) -> Formula) -> Formula {
-    if new_part.is_same(part) { formula.clone() } else { make(new_part) }
+fn rebuild_if_changed(
+    formula: &Formula,
+    part: &Formula,
+    new_part: Formula,
+    make: impl FnOnce(Formula) -> Formula,
+) -> Formula {
+    if new_part.is_same_node(part) { formula.clone() } else { make(new_part) }
 }
 
 /// Rebuilds a quantifier with a new range and body.
-fn again(counter: &Arc<QuantifiedRange>, range: [Formula; 3], body: Formula) -> Formula {
-    let variable = Formula::new(Kind::Bound(counter.number));
+fn rebuild_quantifier(counter: &Arc<QuantifiedRange>, range: [Formula; 3], body: Formula) -> Formula {
+    let variable = Formula::new(Kind::BoundVariable(counter.id));
     super::connect::for_all(&variable, &counter.name, range, &body)
 }
 

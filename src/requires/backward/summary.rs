@@ -11,25 +11,25 @@ use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
 
 use super::build;
-use super::characters::with_characters;
+use super::characters::rewrite_character_codes;
 use super::connect::{all, any, not};
-use super::context::without_undecisive;
+use super::context::without_implied_unknowns;
 use super::decide::Decider;
 use super::declared::declared_contract;
-use super::designator::base;
+use super::designator::root_variable;
 use super::failure::Failures;
 use super::formula::{Formula, Kind, SourceLocation, Type, VariableRoot};
-use super::procedure::{Ends, GivenUp, ProcedureContract, Requirement, Undecided};
+use super::procedure::{NormalStop, ProcedureContract, Requirement, Undecided, UndecidedReason};
 use super::propagate::{BackwardAnalysis, Goal, Precondition};
 use super::reporting::{only_reports, only_stops, takes_message};
-use super::results::{is_known_in_part, known_choices};
-use super::unit::{BackwardUnit, on_entry};
+use super::results::{is_partly_known, known_choices};
+use super::unit::{BackwardUnit, substitute_initial_values};
 
 /// The result of analysing one unit.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct UnitRequirements {
     /// The contract that the unit's callers use.
-    pub procedure: Arc<ProcedureContract>,
+    pub contract: Arc<ProcedureContract>,
     /// Calls that fail whenever they are reached.
     pub failing_calls: Vec<FailingCall>,
     /// Whether the unit never returns, whatever its input, although some paths through it have no certain failure.
@@ -46,7 +46,7 @@ pub struct FailingCall {
     /// Whether the call is reached only under a condition.
     pub is_conditional: bool,
     /// Whether the callee only checks and reports, as an assertion routine does.
-    pub is_report: bool,
+    pub callee_only_reports: bool,
     /// Whether the callee takes a message, that is, a character argument that it does not check.
     pub has_message: bool,
     /// Whether the callee fails for every input, so that the caller is not at fault.
@@ -58,7 +58,7 @@ pub struct FailingCall {
 /// The maximum number of blocks in a unit whose returned values are computed.
 const MAX_BLOCKS: usize = 250;
 /// The maximum number of returned values that are computed for a unit.
-const MAX_VALUES: usize = 24;
+const MAX_RETURNED_VALUES: usize = 24;
 
 /// The maximum size of the formula for a value that a procedure returns.
 const MAX_VALUE: u32 = 120;
@@ -82,39 +82,41 @@ pub(super) fn summarise(
 ) -> UnitRequirements {
     let mut procedure = declared_contract(unit);
     let backward = BackwardAnalysis::new(unit, failures);
-    let recursed = backward.at_or_after(recursive);
+    let recursed = backward.positions_reachable_from(recursive);
     procedure.always_fails = backward.always_fails();
     procedure.only_stops = only_stops(unit, failures);
     procedure.only_reports = only_reports(unit, &procedure);
     let mut seen_requirements: BTreeSet<(String, SourceLocation)> = BTreeSet::new();
     let mut preconditions: Vec<Option<Formula>> = Vec::with_capacity(failures.all.len());
-    for (failure, result) in failures.all.iter().zip(needs(&backward, failures)) {
+    for (failure, result) in failures.all.iter().zip(failure_preconditions(&backward, failures)) {
         let (precondition, loss_reason) = result.unwrap_or_else(|reason| {
             procedure.undecided.push(failure.undecided(reason));
             (None, None)
         });
         let condition = precondition.map(|condition| {
-            let condition = with_characters(&on_entry(unit.lowering, &condition));
-            if condition.has_unknown() { without_undecisive(&condition) } else { condition }
+            let condition = rewrite_character_codes(&substitute_initial_values(unit.lowering, &condition));
+            if condition.has_unknown() { without_implied_unknowns(&condition) } else { condition }
         });
         preconditions.push(condition.clone());
         let Some(mut condition) = condition else { continue };
         // A failure that earlier checks make impossible is not reported.
-        let is_exact = condition.unknown().is_none() && !limits::exceeds!(failures.all.len(), MAX_FAILURES);
+        let is_exact = condition.first_unknown().is_none() && !limits::exceeds!(failures.all.len(), MAX_FAILURES);
         let is_dead = || {
             let goal = Goal { is_all_or_nothing: true, ..Goal::avoiding(failure).on_all_paths() };
-            let strict = backward.on_entry(&goal).flatten();
-            strict.is_some_and(|strict| decider.is_impossible(&not(&on_entry(unit.lowering, &strict))))
+            let strict = backward.entry_precondition(&goal).flatten();
+            strict.is_some_and(|strict| {
+                decider.is_unsatisfiable(&not(&substitute_initial_values(unit.lowering, &strict)))
+            })
         };
         if condition.is_logical(true) || is_exact && is_dead() {
             continue;
         }
         if recursed.contains(failure.position.index()) {
-            condition = any([unit.unknowns.truth(unit.flow.statements[failure.position]), condition]);
+            condition = any([unit.unknowns.fresh_logical(unit.flow.statements[failure.position]), condition]);
         }
-        for condition in by_knowledge(condition) {
-            match shown(&condition) {
-                None => procedure.undecided.push(failure.undecided(loss_reason.unwrap_or(GivenUp::NothingKnown))),
+        for condition in split_known_from_unknown(condition) {
+            match displayed_condition(&condition) {
+                None => procedure.undecided.push(failure.undecided(loss_reason.unwrap_or(UndecidedReason::AllUnknown))),
                 // This is the remainder of mutually exclusive paths.
                 Some(visible_part)
                     if visible_part.is_logical(false)
@@ -124,7 +126,7 @@ pub(super) fn summarise(
                     procedure.undecided.push(failure.undecided(reason));
                 }
                 Some(visible_part) => {
-                    if seen_requirements.insert((super::text::text(&visible_part), failure.at.clone())) {
+                    if seen_requirements.insert((super::text::text(&visible_part), failure.location.clone())) {
                         procedure.requirements.push(failure.requirement(condition));
                     }
                 }
@@ -134,55 +136,60 @@ pub(super) fn summarise(
     if !failures.all.is_empty() {
         let call = |&position: &FlowPosition| unit.unknowns.location_of(unit.flow.statements[position]);
         let calls = recursive.iter().map(call);
-        let undecided =
-            |location| Undecided { at: location, message: None, via: Vec::new(), reason: GivenUp::CallsItself };
+        let undecided = |location| Undecided {
+            location,
+            message: None,
+            call_chain: Vec::new(),
+            reason: UndecidedReason::Recursive,
+        };
         procedure.undecided.extend(calls.map(undecided));
     }
-    let too_deep = |location| Undecided { at: location, message: None, via: Vec::new(), reason: GivenUp::TooDeep };
-    procedure.undecided.extend(failures.too_deep.iter().cloned().map(too_deep));
-    set_results(unit, &backward, &mut procedure);
-    procedure.ends = ends_of(unit, &backward, failures);
+    let too_deep =
+        |location| Undecided { location, message: None, call_chain: Vec::new(), reason: UndecidedReason::TooDeep };
+    procedure.undecided.extend(failures.too_deep_calls.iter().cloned().map(too_deep));
+    set_returned_values(unit, &backward, &mut procedure);
+    procedure.termination = unit_termination(unit, &backward, failures);
     let failing_calls = failing_calls(unit, &backward, failures, &preconditions, decider);
     // Another procedure of the name may be called, which returns.
     let rests_on_one_of_several =
-        failures.all.iter().any(|failure| failure.is_one_of_several && failure.condition.is_logical(false));
-    let certain_requirements = procedure.requirements.iter().filter(|requirement| !requirement.is_one_of_several);
+        failures.all.iter().any(|failure| failure.has_ambiguous_callee && failure.condition.is_logical(false));
+    let certain_requirements = procedure.requirements.iter().filter(|requirement| !requirement.has_ambiguous_callee);
     let exact: Vec<Formula> = certain_requirements
         .map(|requirement| requirement.condition.clone())
-        .filter(|condition| condition.unknown().is_none())
+        .filter(|condition| condition.first_unknown().is_none())
         .collect();
     let never_returns = (procedure.always_fails && !rests_on_one_of_several)
-        || (!exact.is_empty() && decider.is_impossible(&all(exact)));
-    UnitRequirements { procedure: Arc::new(procedure), failing_calls, never_returns }
+        || (!exact.is_empty() && decider.is_unsatisfiable(&all(exact)));
+    UnitRequirements { contract: Arc::new(procedure), failing_calls, never_returns }
 }
 
 /// Returns the precondition of each failure on entry to the unit. If the budget does not suffice, exact conditions and
 /// nearby failures have priority.
-fn needs(
+fn failure_preconditions(
     backward: &BackwardAnalysis<'_>,
     failures: &Failures,
-) -> Vec<Result<(Precondition, Option<GivenUp>), GivenUp>> {
-    let mut results = vec![Err(GivenUp::TooLarge); failures.all.len()];
+) -> Vec<Result<(Precondition, Option<UndecidedReason>), UndecidedReason>> {
+    let mut results = vec![Err(UndecidedReason::TooLarge); failures.all.len()];
     let mut order: Vec<usize> = (0..results.len()).collect();
-    order.sort_by_key(|&index| (failures.all[index].condition.has_unknown(), failures.all[index].via.len()));
+    order.sort_by_key(|&index| (failures.all[index].condition.has_unknown(), failures.all[index].call_chain.len()));
     for index in order {
-        results[index] = backward.on_entry_in_part(&Goal::avoiding(&failures.all[index]));
+        results[index] = backward.partial_entry_precondition(&Goal::avoiding(&failures.all[index]));
     }
     results
 }
 
 /// Removes the unknown path conditions from a condition before it is shown to the user. Returns `None` if nothing
 /// remains.
-fn shown(condition: &Formula) -> Option<Formula> {
+fn displayed_condition(condition: &Formula) -> Option<Formula> {
     if !condition.has_unknown() {
         return Some(condition.clone());
     }
-    let parts = |parts: &[Formula]| parts.iter().filter_map(shown).collect::<Vec<_>>();
+    let parts = |parts: &[Formula]| parts.iter().filter_map(displayed_condition).collect::<Vec<_>>();
     let connect_if_any =
         |parts: Vec<Formula>, connect: fn(Vec<Formula>) -> Formula| (!parts.is_empty()).then(|| connect(parts));
     match condition.kind() {
-        Kind::Unknown(unknown) if unknown.shown.is_empty() => None,
-        Kind::Not(inner) => shown(inner).map(|inner| not(&inner)),
+        Kind::Unknown(unknown) if unknown.display_name.is_empty() => None,
+        Kind::Not(inner) => displayed_condition(inner).map(|inner| not(&inner)),
         Kind::All(inner) => connect_if_any(parts(inner), all),
         Kind::Any(inner) => connect_if_any(parts(inner), any),
         _ => Some(condition.clone()),
@@ -191,13 +198,13 @@ fn shown(condition: &Formula) -> Option<Formula> {
 
 impl Requirement {
     /// Returns the condition as it is shown to the user.
-    pub fn shown(&self) -> Formula {
-        shown(&self.condition).unwrap_or_else(|| self.condition.clone())
+    pub fn displayed_condition(&self) -> Formula {
+        displayed_condition(&self.condition).unwrap_or_else(|| self.condition.clone())
     }
 }
 
 /// Splits a condition into a fully known part and a part that contains unknown values, if it has both.
-fn by_knowledge(condition: Formula) -> Vec<Formula> {
+fn split_known_from_unknown(condition: Formula) -> Vec<Formula> {
     let Kind::All(parts) = condition.kind() else { return vec![condition] };
     let (in_part, known_parts): (Vec<Formula>, Vec<Formula>) = parts.iter().cloned().partition(Formula::has_unknown);
     if in_part.is_empty() || known_parts.is_empty() { vec![condition] } else { vec![all(known_parts), all(in_part)] }
@@ -217,34 +224,36 @@ fn failing_calls(
     for group in failures.all.chunk_by(|left, right| {
         left.position == right.position
             && left.is_in_action == right.is_in_action
-            && left.via.first() == right.via.first()
+            && left.call_chain.first() == right.call_chain.first()
     }) {
         let group_preconditions = &preconditions[start..start + group.len()];
         start += group.len();
         let first = &group[0];
-        let is_certain = |precondition: &&Formula| precondition.unknown().is_none() && !precondition.is_logical(true);
-        let certain_failures = group_preconditions.iter().zip(group).filter(|(_, failure)| !failure.is_one_of_several);
+        let is_certain =
+            |precondition: &&Formula| precondition.first_unknown().is_none() && !precondition.is_logical(true);
+        let certain_failures =
+            group_preconditions.iter().zip(group).filter(|(_, failure)| !failure.has_ambiguous_callee);
         let precondition =
             all(certain_failures.filter_map(|(precondition, _)| precondition.as_ref()).filter(is_certain).cloned());
-        if first.via.is_empty() || precondition.is_logical(true) {
+        if first.call_chain.is_empty() || precondition.is_logical(true) {
             continue;
         }
-        let unreachability_goal = Goal::condition(first.position, first.is_in_action, build::logical(false));
-        let Some(Some(unreached)) = backward.on_entry(&unreachability_goal.on_all_paths()) else { continue };
-        let unreached = on_entry(unit.lowering, &unreached);
+        let unreachability_goal = Goal::for_condition(first.position, first.is_in_action, build::logical(false));
+        let Some(Some(unreached)) = backward.entry_precondition(&unreachability_goal.on_all_paths()) else { continue };
+        let unreached = substitute_initial_values(unit.lowering, &unreached);
         let path_condition = not(&unreached);
-        if unreached.unknown().is_none()
-            && decider.is_possible(&path_condition)
-            && decider.is_impossible(&all([precondition, path_condition.clone()]))
+        if unreached.first_unknown().is_none()
+            && decider.is_satisfiable(&path_condition)
+            && decider.is_unsatisfiable(&all([precondition, path_condition.clone()]))
         {
             let requirements = group.iter().map(|failure| failure.requirement(failure.condition.clone())).collect();
             let statement = unit.flow.statements[first.position];
-            let callee = unit.changes.subroutine(statement).and_then(|callee| callee.procedure.as_deref());
+            let callee = unit.changes.subroutine_call(statement).and_then(|callee| callee.contract.as_deref());
             calls.push(FailingCall {
                 statement,
                 callee: callee.map(|callee| callee.name.to_string()),
                 is_conditional: !path_condition.is_logical(true),
-                is_report: callee.is_some_and(|callee| callee.only_reports),
+                callee_only_reports: callee.is_some_and(|callee| callee.only_reports),
                 has_message: callee.is_some_and(takes_message),
                 is_unavoidable: callee.is_some_and(|callee| {
                     callee.only_stops
@@ -258,54 +267,61 @@ fn failing_calls(
 }
 
 /// Returns the condition under which a unit ends the program normally.
-pub(super) fn ends_of(unit: &BackwardUnit<'_>, backward: &BackwardAnalysis<'_>, failures: &Failures) -> Ends {
+pub(super) fn unit_termination(
+    unit: &BackwardUnit<'_>,
+    backward: &BackwardAnalysis<'_>,
+    failures: &Failures,
+) -> NormalStop {
     let mut conditions = Vec::new();
-    for end in &failures.ends {
-        let question = Goal::condition(end.position, end.is_in_action, end.passes.clone()).on_all_paths();
-        match backward.on_entry(&question) {
-            None => return Ends::Perhaps,
+    for end in &failures.normal_ends {
+        let question = Goal::for_condition(end.position, end.is_in_action, end.continues_if.clone()).on_all_paths();
+        match backward.entry_precondition(&question) {
+            None => return NormalStop::Possible,
             Some(None) => {}
-            Some(Some(condition)) => conditions.push(with_characters(&on_entry(unit.lowering, &condition))),
+            Some(Some(condition)) => {
+                conditions.push(rewrite_character_codes(&substitute_initial_values(unit.lowering, &condition)))
+            }
         }
     }
     let condition = all(conditions);
     if condition.is_logical(true) {
-        Ends::Never
+        NormalStop::Never
     } else if condition.has_unknown() || limits::exceeds!(condition.size(), MAX_END) {
-        Ends::Perhaps
+        NormalStop::Possible
     } else {
-        Ends::Unless(condition)
+        NormalStop::Unless(condition)
     }
 }
 
 /// Computes the values that a procedure returns to its callers, and stores them in its contract.
-fn set_results(unit: &BackwardUnit<'_>, backward: &BackwardAnalysis<'_>, procedure: &mut ProcedureContract) {
+fn set_returned_values(unit: &BackwardUnit<'_>, backward: &BackwardAnalysis<'_>, procedure: &mut ProcedureContract) {
     let is_small = !limits::exceeds!(unit.flow.control.blocks.len(), MAX_BLOCKS);
     if !is_small || unit.tree.subprogram(unit.flow.unit).is_none() || procedure.always_fails {
         return;
     }
     let Some(&first) = unit.flow.statements.first() else { return };
     let value_at_return = |value: &Formula| {
-        let returned_value = backward.on_entry(&Goal::value(value.clone())).flatten()?;
-        let unknown = unit.unknowns.instead_of(value, first);
-        let returned_value = known_choices(&on_entry(unit.lowering, &returned_value), &|_| unknown.clone());
-        (returned_value.unknown().is_none() || is_known_in_part(&returned_value))
+        let returned_value = backward.entry_precondition(&Goal::for_value(value.clone())).flatten()?;
+        let unknown = unit.unknowns.replacement_for(value, first);
+        let returned_value =
+            known_choices(&substitute_initial_values(unit.lowering, &returned_value), &|_| unknown.clone());
+        (returned_value.first_unknown().is_none() || is_partly_known(&returned_value))
             .then_some(returned_value)
             .filter(|returned_value| !limits::exceeds!(returned_value.size(), MAX_VALUE))
     };
-    if let Some(result) = result_of(unit) {
+    if let Some(result) = function_result(unit) {
         procedure.result = value_at_return(&result);
     }
     let mut values: BTreeMap<Formula, Formula> = BTreeMap::new();
-    for value in results(unit, procedure).into_iter().take(MAX_VALUES) {
+    for value in output_variables(unit, procedure).into_iter().take(MAX_RETURNED_VALUES) {
         if let Some(returned_value) = value_at_return(&value) {
             values.insert(value, returned_value);
         }
     }
-    procedure.values = values;
+    procedure.returned_values = values;
 }
 
-fn result_of(unit: &BackwardUnit<'_>) -> Option<Formula> {
+fn function_result(unit: &BackwardUnit<'_>) -> Option<Formula> {
     let subprogram = unit.tree.subprogram(unit.flow.unit)?;
     if unit.tree.units[unit.flow.unit].kind != UnitKind::Function {
         return None;
@@ -317,13 +333,13 @@ fn result_of(unit: &BackwardUnit<'_>) -> Option<Formula> {
 }
 
 /// Returns the scalar variables and components that a procedure may change and whose values its callers can see.
-fn results(unit: &BackwardUnit<'_>, procedure: &ProcedureContract) -> Vec<Formula> {
+fn output_variables(unit: &BackwardUnit<'_>, procedure: &ProcedureContract) -> Vec<Formula> {
     let mut outputs: BTreeSet<Formula> = BTreeSet::new();
     let is_output = |root: &VariableRoot| match root {
         VariableRoot::Dummy(position) => {
             procedure.dummies.get(*position as usize).is_some_and(|dummy| dummy.is_changed)
         }
-        VariableRoot::Global(_) | VariableRoot::Host(..) => procedure.changes.contains(root),
+        VariableRoot::Global(_) | VariableRoot::Host(..) => procedure.changed_variables.contains(root),
         VariableRoot::Local(_) => false,
     };
     let mut seen_symbols: FxHashSet<SymbolId> = FxHashSet::default();
@@ -346,7 +362,10 @@ fn results(unit: &BackwardUnit<'_>, procedure: &ProcedureContract) -> Vec<Formul
                 if unit.variables.symbol_of(&variable.root).is_some_and(|symbol| {
                     matches!(unit.resolved.symbol(symbol).kind, SymbolKind::Parameter(_))
                 }));
-                if is_intrinsic_scalar && !is_named_constant && base(&value).is_some_and(|root| is_output(&root)) {
+                if is_intrinsic_scalar
+                    && !is_named_constant
+                    && root_variable(&value).is_some_and(|root| is_output(&root))
+                {
                     outputs.insert(value);
                 }
             },
@@ -355,9 +374,10 @@ fn results(unit: &BackwardUnit<'_>, procedure: &ProcedureContract) -> Vec<Formul
     // Include the variables that a namelist assigns, even arrays.
     for &id in &unit.flow.statements {
         let StatementKind::InputOutput(transfer) = &unit.tree.statements[id].kind else { continue };
-        if let Some(group) = camfort_semantics::procedures::namelist_read(unit.tree, unit.resolved, id, transfer) {
-            let variables = unit.variables.in_namelist(id, group).into_iter();
-            outputs.extend(variables.filter(|value| base(value).is_some_and(|root| is_output(&root))));
+        if let Some(group) = camfort_semantics::procedures::transferred_namelist(unit.tree, unit.resolved, id, transfer)
+        {
+            let variables = unit.variables.namelist_values(id, group).into_iter();
+            outputs.extend(variables.filter(|value| root_variable(value).is_some_and(|root| is_output(&root))));
         }
     }
     outputs.into_iter().collect()

@@ -9,7 +9,7 @@ use camfort_solve::DecisionProcedure;
 use camfort_syntax::{StatementKind, UnitId};
 
 use super::formula::{Formula, VariableRoot};
-use super::procedure::{Ends, GivenUp, ProcedureContract};
+use super::procedure::{NormalStop, ProcedureContract, UndecidedReason};
 use super::text::text;
 use super::{FileConditions, Options, PreconditionSummary};
 
@@ -17,7 +17,7 @@ use super::{FileConditions, Options, PreconditionSummary};
 fn analyse<R>(source: &str, inspect: impl FnOnce(&FileConditions<'_>, UnitId) -> R) -> R {
     let project = Project::load(&[], SourceOptions::default());
     let view = project.view(Path::new("test.f90"), source);
-    assert_eq!(view.not_understood(), []);
+    assert_eq!(view.unparsed_statements(), []);
     let program = ProgramModel::new(&mut Collector::with_view(&view));
     let cache = FileSummaries::default();
     let summarise = |_: &FileView<'_>, _: &SummaryLookup<'_, PreconditionSummary>| PreconditionSummary::default();
@@ -37,28 +37,28 @@ fn subroutine(body: &str) -> String {
 }
 
 /// Prints a condition, with a mark if it depends on an unknown value.
-fn shown(condition: &Formula) -> String {
+fn display(condition: &Formula) -> String {
     format!("{}{}", if condition.has_unknown() { "approx. " } else { "" }, text(condition))
 }
 
 /// Returns the precondition of a statement for a postcondition.
-fn before(statement: &str, after: &str) -> String {
+fn precondition(statement: &str, after: &str) -> String {
     analyse(&subroutine(&format!("{statement}\nif ({after}) continue")), |file, id| {
         let precondition = file.with_unit(id, |unit| {
             let test = unit.flow.statements.last_idx() - 1;
             let id = unit.flow.statements[test];
             let StatementKind::If { condition, .. } = &unit.tree.statements[id].kind else { panic!("not the test") };
             let after = unit.lowering.expression(id, condition);
-            let before = unit.statements.before(&after, test - 1);
+            let before = unit.statements.precondition(&after, test - 1);
             assert!(before == after || unit.statements.may_affect(test - 1, &after));
-            shown(&before)
+            display(&before)
         });
         precondition.expect("the unit has statements")
     })
 }
 
 fn contract(source: &str) -> Arc<ProcedureContract> {
-    analyse(source, |file, unit| Arc::clone(&file.outcome(unit).expect("p is analysed").procedure))
+    analyse(source, |file, unit| Arc::clone(&file.unit_requirements(unit).expect("p is analysed").contract))
 }
 
 fn requirements_in(source: &str) -> Vec<String> {
@@ -66,7 +66,9 @@ fn requirements_in(source: &str) -> Vec<String> {
     contract(source)
         .requirements
         .iter()
-        .map(|requirement| format!("{}{}", approximate(&requirement.condition), text(&requirement.shown())))
+        .map(|requirement| {
+            format!("{}{}", approximate(&requirement.condition), text(&requirement.displayed_condition()))
+        })
         .collect()
 }
 
@@ -76,29 +78,29 @@ fn requirements(body: &str) -> Vec<String> {
 
 #[test]
 fn an_assignment_substitutes_its_value() {
-    assert_eq!(before("n = m + 2", "n > 5"), "m > 3");
-    assert_eq!(before("n = n - 1", "n > 0"), "n > 1");
-    assert_eq!(before("n = 3", "m > 5"), "m > 5");
+    assert_eq!(precondition("n = m + 2", "n > 5"), "m > 3");
+    assert_eq!(precondition("n = n - 1", "n > 0"), "n > 1");
+    assert_eq!(precondition("n = 3", "m > 5"), "m > 5");
 }
 
 #[test]
 fn an_assignment_to_an_element_affects_only_equal_subscripts() {
-    assert_eq!(before("a(1) = m", "a(1) > 0"), "m > 0");
-    assert_eq!(before("a(1) = m", "a(2) > 0"), "a(2) > 0");
-    assert_eq!(before("a(n) = 1", "a(2) > 0"), "n == 2 .or. a(2) > 0");
-    assert_eq!(before("n = m", "a(n) > 0"), "a(m) > 0");
+    assert_eq!(precondition("a(1) = m", "a(1) > 0"), "m > 0");
+    assert_eq!(precondition("a(1) = m", "a(2) > 0"), "a(2) > 0");
+    assert_eq!(precondition("a(n) = 1", "a(2) > 0"), "n == 2 .or. a(2) > 0");
+    assert_eq!(precondition("n = m", "a(n) > 0"), "a(m) > 0");
 }
 
 #[test]
 fn input_makes_a_value_unknown() {
-    assert_eq!(before("read *, n", "n > 0"), "approx. n > 0");
-    assert_eq!(before("read *, n", "m > 0"), "m > 0");
+    assert_eq!(precondition("read *, n", "n > 0"), "approx. n > 0");
+    assert_eq!(precondition("read *, n", "m > 0"), "m > 0");
 }
 
 #[test]
 fn an_allocation_answers_the_inquiries_about_its_object() {
-    assert_eq!(before("allocate (v(7))", "size(v) > n"), "n < 7");
-    assert_eq!(before("deallocate (v)", "allocated(v)"), ".false.");
+    assert_eq!(precondition("allocate (v(7))", "size(v) > n"), "n < 7");
+    assert_eq!(precondition("deallocate (v)", "allocated(v)"), ".false.");
 }
 
 #[test]
@@ -142,9 +144,9 @@ fn a_go_to_loop_keeps_only_the_variables_that_it_does_not_change() {
 #[test]
 fn a_jump_into_a_loop_leaves_the_condition_undecided() {
     let body = "if (flag) go to 2\n1 m = m + 1\n2 if (n < m) error stop\nif (m < 9) go to 1";
-    let reasons: Vec<GivenUp> =
+    let reasons: Vec<UndecidedReason> =
         contract(&subroutine(body)).undecided.iter().map(|undecided| undecided.reason).collect();
-    assert_eq!(reasons, [GivenUp::JumpIntoLoop]);
+    assert_eq!(reasons, [UndecidedReason::JumpIntoLoop]);
 }
 
 #[test]
@@ -153,9 +155,10 @@ fn a_contract_has_the_changed_arguments_and_their_values() {
     let changed: Vec<&str> =
         contract.dummies.iter().filter(|dummy| dummy.is_changed).map(|dummy| dummy.name.as_str()).collect();
     assert_eq!(changed, ["m"]);
-    let values: Vec<[String; 2]> = contract.values.iter().map(|(key, value)| [text(key), text(value)]).collect();
+    let values: Vec<[String; 2]> =
+        contract.returned_values.iter().map(|(key, value)| [text(key), text(value)]).collect();
     assert_eq!(values, [["m", "2*n"]]);
-    assert!(!contract.changes_anything && !contract.always_fails);
+    assert!(!contract.may_change_anything && !contract.always_fails);
 }
 
 #[test]
@@ -163,13 +166,18 @@ fn a_contract_has_the_side_effects_of_callees() {
     let module = "module state\ninteger :: steps\ncontains\nsubroutine advance\nsteps = steps + 1\nend subroutine\n";
     let calling = |callee: &str| contract(&format!("{module}subroutine p\ncall {callee}\nend subroutine\nend module"));
     let known_callee_contract = calling("advance");
-    assert_eq!(Vec::from_iter(&known_callee_contract.changes), [&VariableRoot::Global("state::steps".into())]);
-    assert!(!known_callee_contract.changes_anything && calling("elsewhere").changes_anything);
+    assert_eq!(
+        Vec::from_iter(&known_callee_contract.changed_variables),
+        [&VariableRoot::Global("state::steps".into())]
+    );
+    assert!(!known_callee_contract.may_change_anything && calling("elsewhere").may_change_anything);
 }
 
 #[test]
 fn a_contract_says_when_the_program_ends() {
-    let Ends::Unless(condition) = &contract(&subroutine("if (n == 0) stop")).ends else { panic!("no condition") };
+    let NormalStop::Unless(condition) = &contract(&subroutine("if (n == 0) stop")).termination else {
+        panic!("no condition")
+    };
     assert_eq!(text(condition), "n /= 0");
     assert!(contract(&subroutine("m = 1\nerror stop")).always_fails);
 }

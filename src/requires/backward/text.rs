@@ -8,10 +8,10 @@ use super::sections::as_section;
 
 /// Returns the text of an expression.
 pub fn text(formula: &Formula) -> String {
-    write(formula).0
+    text_and_strength(formula).0
 }
 
-fn write(formula: &Formula) -> (String, BindingStrength) {
+fn text_and_strength(formula: &Formula) -> (String, BindingStrength) {
     match formula.kind() {
         Kind::Integer(value) if *value < 0 => (value.to_string(), BindingStrength::Sum),
         Kind::Integer(value) => (value.to_string(), BindingStrength::Primary),
@@ -23,9 +23,9 @@ fn write(formula: &Formula) -> (String, BindingStrength) {
         Kind::Logical(value) => ((if *value { ".true." } else { ".false." }).to_owned(), BindingStrength::Primary),
         Kind::Text(value) => (format!("'{}'", value.replace('\'', "''")), BindingStrength::Primary),
         Kind::Value(variable) => (variable.name.to_string(), BindingStrength::Primary),
-        Kind::Input(input) => write(&input.variable),
-        Kind::Unknown(unknown) => (unknown.shown.to_string(), BindingStrength::Primary),
-        Kind::Bound(number) => (format!("i{number}"), BindingStrength::Primary),
+        Kind::Input(input) => text_and_strength(&input.variable),
+        Kind::Unknown(unknown) => (unknown.display_name.to_string(), BindingStrength::Primary),
+        Kind::BoundVariable(number) => (format!("i{number}"), BindingStrength::Primary),
         Kind::Component(object, member) => (format!("{}%{}", text(object), member.name), BindingStrength::Primary),
         Kind::Element(array, subscripts) => {
             let subscript_texts: Vec<String> = subscripts.iter().map(subscript).collect();
@@ -35,16 +35,18 @@ fn write(formula: &Formula) -> (String, BindingStrength) {
             let bound = |bound: &Option<Formula>| bound.as_ref().map(text).unwrap_or_default();
             (format!("{}({}:{})", text(parent), bound(first), bound(last)), BindingStrength::Primary)
         }
-        Kind::Array(parts) => (format!("[{}]", list(parts)), BindingStrength::Primary),
-        Kind::Call(name, arguments) => (format!("{name}({})", list(arguments)), BindingStrength::Primary),
+        Kind::Array(parts) => (format!("[{}]", comma_list(parts)), BindingStrength::Primary),
+        Kind::Call(name, arguments) => (format!("{name}({})", comma_list(arguments)), BindingStrength::Primary),
         Kind::Arithmetic(operator, left, right) => arithmetic(*operator, left, right),
-        Kind::Negative(operand) => (format!("-{}", inside(operand, BindingStrength::Product)), BindingStrength::Sum),
-        Kind::Compare(relation, left, right) => (compare(*relation, left, right), BindingStrength::Comparison),
-        Kind::Not(operand) => (format!(".not. {}", inside(operand, BindingStrength::Not)), BindingStrength::Not),
+        Kind::Negative(operand) => {
+            (format!("-{}", operand_text(operand, BindingStrength::Product)), BindingStrength::Sum)
+        }
+        Kind::Compare(relation, left, right) => (comparison(*relation, left, right), BindingStrength::Comparison),
+        Kind::Not(operand) => (format!(".not. {}", operand_text(operand, BindingStrength::Not)), BindingStrength::Not),
         Kind::All(parts) => (joined(parts, " .and. ", BindingStrength::And), BindingStrength::And),
-        Kind::Any(parts) => (alternatives(parts), BindingStrength::Or),
+        Kind::Any(parts) => (disjunction(parts), BindingStrength::Or),
         Kind::Equivalent(left, right) => (
-            format!("{} .eqv. {}", inside(left, BindingStrength::Or), inside(right, BindingStrength::Or)),
+            format!("{} .eqv. {}", operand_text(left, BindingStrength::Or), operand_text(right, BindingStrength::Or)),
             BindingStrength::Equivalence,
         ),
         Kind::ForAll(counter, body) => (for_all(counter, body), BindingStrength::Primary),
@@ -52,41 +54,41 @@ fn write(formula: &Formula) -> (String, BindingStrength) {
 }
 
 /// Prints an operand, in parentheses if its operator binds less tightly.
-fn inside(formula: &Formula, minimum_strength: BindingStrength) -> String {
-    let (text, level) = write(formula);
+fn operand_text(formula: &Formula, minimum_strength: BindingStrength) -> String {
+    let (text, level) = text_and_strength(formula);
     if level < minimum_strength { format!("({text})") } else { text }
 }
 
-fn list(parts: &[Formula]) -> String {
+fn comma_list(parts: &[Formula]) -> String {
     parts.iter().map(text).collect::<Vec<_>>().join(", ")
 }
 
 fn joined(parts: &[Formula], operator: &str, level: BindingStrength) -> String {
-    parts.iter().map(|part| inside(part, level)).collect::<Vec<_>>().join(operator)
+    parts.iter().map(|part| operand_text(part, level)).collect::<Vec<_>>().join(operator)
 }
 
 /// Prints a disjunction. Its conjunctions are parenthesised for readability.
-fn alternatives(parts: &[Formula]) -> String {
+fn disjunction(parts: &[Formula]) -> String {
     let write = |part: &Formula| {
         let is_conjunction = matches!(part.kind(), Kind::All(_));
-        if is_conjunction { format!("({})", text(part)) } else { inside(part, BindingStrength::Or) }
+        if is_conjunction { format!("({})", text(part)) } else { operand_text(part, BindingStrength::Or) }
     };
     parts.iter().map(write).collect::<Vec<_>>().join(" .or. ")
 }
 
 fn subscript(subscript: &FormulaSubscript) -> String {
     match subscript {
-        FormulaSubscript::Index(index) => tight(index),
+        FormulaSubscript::Index(index) => compact_text(index),
         FormulaSubscript::Section(first, last, step) => {
-            let part = |part: &Option<Formula>| part.as_ref().map(tight).unwrap_or_default();
-            let step = step.as_ref().map(|step| format!(":{}", tight(step))).unwrap_or_default();
+            let part = |part: &Option<Formula>| part.as_ref().map(compact_text).unwrap_or_default();
+            let step = step.as_ref().map(|step| format!(":{}", compact_text(step))).unwrap_or_default();
             format!("{}:{}{step}", part(first), part(last))
         }
     }
 }
 
 /// Formats a sum without blanks, as in subscripts.
-fn tight(formula: &Formula) -> String {
+fn compact_text(formula: &Formula) -> String {
     text(formula).replace(" + ", "+").replace(" - ", "-")
 }
 
@@ -100,12 +102,16 @@ fn arithmetic(operator: FormulaOperator, left: &Formula, right: &Formula) -> (St
         FormulaOperator::Concatenate => ("//", BindingStrength::Concatenation, BindingStrength::Sum),
     };
     let left_level = if operator == FormulaOperator::Power { BindingStrength::Primary } else { level };
-    (format!("{}{sign}{}", inside(left, left_level), inside(right, right_level)), level)
+    (format!("{}{sign}{}", operand_text(left, left_level), operand_text(right, right_level)), level)
 }
 
-fn compare(relation: SignedRelation, left: &Formula, right: &Formula) -> String {
-    let sign = relation.without_nan().sign();
-    format!("{} {sign} {}", inside(left, BindingStrength::Concatenation), inside(right, BindingStrength::Concatenation))
+fn comparison(relation: SignedRelation, left: &Formula, right: &Formula) -> String {
+    let sign = relation.without_nan().symbol();
+    format!(
+        "{} {sign} {}",
+        operand_text(left, BindingStrength::Concatenation),
+        operand_text(right, BindingStrength::Concatenation)
+    )
 }
 
 /// Formats a real number as a literal of its kind.
@@ -131,9 +137,9 @@ fn for_all(counter: &QuantifiedRange, body: &Formula) -> String {
         return format!("all({})", text(&section));
     }
     let name = Formula::new(Kind::Unknown(std::sync::Arc::new(super::formula::Unknown {
-        number: 0,
-        shown: counter.name.clone(),
-        place: super::formula::SourceLocation {
+        id: 0,
+        display_name: counter.name.clone(),
+        location: super::formula::SourceLocation {
             file: std::sync::Arc::from(std::path::Path::new("")),
             line: 0,
             column: 0,
@@ -141,7 +147,7 @@ fn for_all(counter: &QuantifiedRange, body: &Formula) -> String {
         type_: super::formula::Type::Integer(4),
         rank: 0,
     })));
-    let bound = Formula::new(Kind::Bound(counter.number));
+    let bound = Formula::new(Kind::BoundVariable(counter.id));
     let body = super::substitute::replace(body, &bound, &name);
     let step = if counter.step.as_integer() == Some(1) { String::new() } else { format!(", {}", text(&counter.step)) };
     format!("all([({}, {} = {}, {}{step})])", text(&body), counter.name, text(&counter.first), text(&counter.last))

@@ -6,35 +6,39 @@ use fixedbitset::FixedBitSet;
 
 use super::build;
 use super::connect::{any, for_all};
-use super::designator::{base, change_variable};
+use super::designator::{root_variable, substitute_variable};
 use super::formula::{Formula, FormulaOperator, Kind, VariableRoot};
-use super::propagate::{Precondition, Propagation, chosen};
-use super::unit::{Counting, increment};
+use super::propagate::{Precondition, Propagation, combine_paths};
+use super::unit::{CountedLoop, increment};
 
 /// The maximum number of fixed-point iterations for a loop that is not a counted DO loop.
-const MAX_ROUNDS: usize = 3;
+const MAX_ITERATIONS: usize = 3;
 
 impl Propagation<'_> {
     /// Returns the precondition on entry to a loop.
     pub(super) fn entering_loop(&mut self, header: BlockId) -> Precondition {
-        let Some(blocks) = self.of.loops.blocks(header).cloned() else { return self.block(header) };
-        let is_inside = match &self.question.at {
-            Some((position, ..)) => blocks.contains(self.of.unit.flow.control.block_of[*position].index()),
+        let Some(blocks) = self.analysis.loops.blocks(header).cloned() else { return self.block_precondition(header) };
+        let is_inside = match &self.goal.target {
+            Some((position, ..)) => blocks.contains(self.analysis.unit.flow.control.block_of[*position].index()),
             None => false,
         };
-        if !self.leads_there.contains(header.index()) {
-            return self.block(header);
+        if !self.blocks_reaching_goal.contains(header.index()) {
+            return self.block_precondition(header);
         }
-        if is_inside { self.inside_loop(header, &blocks) } else { self.after_loop(header, &blocks) }
+        if is_inside {
+            self.precondition_for_target_inside(header, &blocks)
+        } else {
+            self.precondition_for_target_after(header, &blocks)
+        }
     }
 
     /// Returns the variables of a formula that a loop changes.
-    fn changed(&self, header: BlockId, blocks: &FixedBitSet, formula: &Formula) -> Vec<VariableRoot> {
-        let loop_changes = self.of.changed(header, blocks);
+    fn changed_variables(&self, header: BlockId, blocks: &FixedBitSet, formula: &Formula) -> Vec<VariableRoot> {
+        let loop_changes = self.analysis.loop_changes(header, blocks);
         let mut changed: Vec<VariableRoot> =
             loop_changes.roots.iter().filter(|root| formula.mentions(root)).cloned().collect();
-        let changes = self.of.unit.changes;
-        if !loop_changes.calls.is_empty() && formula.has_shared() {
+        let changes = self.analysis.unit.changes;
+        if !loop_changes.calls.is_empty() && formula.has_shared_variable() {
             formula.any_node(&mut |node| {
                 if let Kind::Value(variable) = node.kind()
                     && variable.root.is_shared()
@@ -53,23 +57,24 @@ impl Propagation<'_> {
 
     /// Returns the first statement, other than the header, that may leave a loop without failing.
     fn early_exit(&self, header: BlockId, blocks: &FixedBitSet) -> Option<FlowPosition> {
-        *self.of.early_exits.borrow_mut().entry(header).or_insert_with(|| self.find_early_exit(header, blocks))
+        *self.analysis.early_exits.borrow_mut().entry(header).or_insert_with(|| self.find_early_exit(header, blocks))
     }
 
     fn find_early_exit(&self, header: BlockId, blocks: &FixedBitSet) -> Option<FlowPosition> {
-        let unit = self.of.unit;
+        let unit = self.analysis.unit;
         let control = &unit.flow.control;
         for block in blocks.ones().map(BlockId::new) {
             let last = control.blocks[block].last;
             let leaves = block != header
                 && control
                     .successors(block)
-                    .any(|next| !blocks.contains(next.index()) && !self.of.fails.contains(next.index()));
-            let ends = control.successors(block).next().is_none() && !self.of.fails.contains(block.index());
+                    .any(|next| !blocks.contains(next.index()) && !self.analysis.failing_blocks.contains(next.index()));
+            let ends =
+                control.successors(block).next().is_none() && !self.analysis.failing_blocks.contains(block.index());
             if leaves || ends {
                 return Some(last);
             }
-            if self.of.may_leave_in_action(block, last + 1) {
+            if self.analysis.may_leave_in_action(block, last + 1) {
                 return Some(last);
             }
         }
@@ -77,130 +82,134 @@ impl Propagation<'_> {
     }
 
     /// Returns the precondition on entry to a loop, when the target statement is inside the loop.
-    fn inside_loop(&mut self, header: BlockId, blocks: &FixedBitSet) -> Precondition {
-        let unit = self.of.unit;
-        let Some(counting) = Counting::new(unit.lowering, header) else { return self.through_loop(header, blocks) };
+    fn precondition_for_target_inside(&mut self, header: BlockId, blocks: &FixedBitSet) -> Precondition {
+        let unit = self.analysis.unit;
+        let Some(counting) = CountedLoop::new(unit.lowering, header) else {
+            return self.fixed_point_precondition(header, blocks);
+        };
         let block = unit.flow.control.blocks[header];
         let body = unit.flow.control.block_of[block.last + 1];
-        let precondition = self.along(header, body)?;
-        let counter = base(&counting.variable);
-        let all_changed = self.of.changed(header, blocks);
+        let precondition = self.edge_precondition(header, body)?;
+        let counter = root_variable(&counting.variable);
+        let all_changed = self.analysis.loop_changes(header, blocks);
         let mut precondition = precondition;
-        for root in self.changed(header, blocks, &precondition) {
+        for root in self.changed_variables(header, blocks, &precondition) {
             if Some(&root) == counter.as_ref() {
                 continue;
             }
-            precondition = match self.at_iteration(header, &counting, &root, &all_changed.roots) {
-                Some(value) => change_variable(&precondition, &root, &mut |_| Some(value.clone())),
+            precondition = match self.value_at_iteration(header, &counting, &root, &all_changed.roots) {
+                Some(value) => substitute_variable(&precondition, &root, &mut |_| Some(value.clone())),
                 None => unit.unknowns.forget(&precondition, &root, counting.statement),
             };
         }
         let mut precondition = for_all(&counting.variable, &counting.name, counting.range.clone(), &precondition);
         if let Some(position) = self.early_exit(header, blocks) {
-            precondition = any([unit.unknowns.truth(unit.flow.statements[position]), precondition]);
+            precondition = any([unit.unknowns.fresh_logical(unit.flow.statements[position]), precondition]);
         }
         Some(precondition)
     }
 
     /// Returns the value of a scalar at the start of an iteration, in terms of the loop counter.
-    fn at_iteration(
+    fn value_at_iteration(
         &self,
         header: BlockId,
-        counting: &Counting,
+        counting: &CountedLoop,
         root: &VariableRoot,
         changed: &[VariableRoot],
     ) -> Option<Formula> {
-        self.after_iterations(header, root, changed, counting.before()?)
+        self.value_after_iterations(header, root, changed, counting.previous_iterations()?)
     }
 
-    fn after_iterations(
+    fn value_after_iterations(
         &self,
         header: BlockId,
         root: &VariableRoot,
         changed: &[VariableRoot],
         count: Formula,
     ) -> Option<Formula> {
-        let unit = self.of.unit;
-        let added = increment(unit.lowering, &self.of.loops, header, root, changed)?;
+        let unit = self.analysis.unit;
+        let added = increment(unit.lowering, &self.analysis.loops, header, root, changed)?;
         let variable = unit.variables.value(unit.variables.symbol_of(root)?);
         let total_increment = build::arithmetic(FormulaOperator::Multiply, added, count);
         Some(build::arithmetic(FormulaOperator::Add, variable, total_increment))
     }
 
     /// Returns the precondition on entry to a loop other than a counted DO loop, by iterating to a fixed point.
-    fn through_loop(&mut self, header: BlockId, blocks: &FixedBitSet) -> Precondition {
-        let unit = self.of.unit;
+    fn fixed_point_precondition(&mut self, header: BlockId, blocks: &FixedBitSet) -> Precondition {
+        let unit = self.analysis.unit;
         let mut assumed: Precondition = Some(build::logical(true));
-        for _ in 0..MAX_ROUNDS {
-            blocks.ones().for_each(|block| self.known[BlockId::new(block)] = None);
-            self.going_on[header] = Some(assumed.clone());
-            let precondition = self.block(header);
-            if precondition == assumed || self.is_given_up {
+        for _ in 0..MAX_ITERATIONS {
+            blocks.ones().for_each(|block| self.preconditions[BlockId::new(block)] = None);
+            self.back_edge_preconditions[header] = Some(assumed.clone());
+            let precondition = self.block_precondition(header);
+            if precondition == assumed || self.has_given_up {
                 return precondition;
             }
             assumed = precondition;
         }
-        self.going_on[header] = None;
-        blocks.ones().for_each(|block| self.known[BlockId::new(block)] = None);
-        let precondition = self.block(header)?;
+        self.back_edge_preconditions[header] = None;
+        blocks.ones().for_each(|block| self.preconditions[BlockId::new(block)] = None);
+        let precondition = self.block_precondition(header)?;
         let last = unit.flow.statements[unit.flow.control.blocks[header].last];
-        let forgotten = unit.unknowns.forget_all(&precondition, &self.changed(header, blocks, &precondition), last);
-        if self.question.at.is_none() {
-            return Some(unit.unknowns.value(
+        let forgotten =
+            unit.unknowns.forget_all(&precondition, &self.changed_variables(header, blocks, &precondition), last);
+        if self.goal.target.is_none() {
+            return Some(unit.unknowns.fresh_value(
                 "",
                 unit.unknowns.location_of(last),
                 precondition.type_(),
                 precondition.rank(),
             ));
         }
-        Some(any([unit.unknowns.truth(last), forgotten]))
+        Some(any([unit.unknowns.fresh_logical(last), forgotten]))
     }
 
     /// Returns the precondition on entry to a loop, when the target statement comes after the loop.
-    fn after_loop(&mut self, header: BlockId, blocks: &FixedBitSet) -> Precondition {
-        let unit = self.of.unit;
+    fn precondition_for_target_after(&mut self, header: BlockId, blocks: &FixedBitSet) -> Precondition {
+        let unit = self.analysis.unit;
         let control = &unit.flow.control;
-        let counting = Counting::new(unit.lowering, header);
+        let counting = CountedLoop::new(unit.lowering, header);
         let statement = unit.flow.statements[control.blocks[header].last];
         let mut needs: Vec<(Formula, Precondition)> = Vec::new();
         let mut leaves_early = false;
         for block in blocks.ones().map(BlockId::new) {
             let exits: Vec<BlockId> = control.successors(block).filter(|next| !blocks.contains(next.index())).collect();
             for next in exits {
-                let precondition = self.along(block, next);
+                let precondition = self.edge_precondition(block, next);
                 leaves_early |= block != header && precondition.is_some();
-                needs.push((unit.unknowns.truth(statement), precondition));
+                needs.push((unit.unknowns.fresh_logical(statement), precondition));
             }
-            let ends = control.successors(block).next().is_none() && !self.of.fails.contains(block.index());
-            if ends || self.of.may_leave_in_action(block, control.blocks[block].last + 1) {
+            let ends =
+                control.successors(block).next().is_none() && !self.analysis.failing_blocks.contains(block.index());
+            if ends || self.analysis.may_leave_in_action(block, control.blocks[block].last + 1) {
                 leaves_early = true;
-                needs.push((unit.unknowns.truth(statement), Some(self.question.at_return.clone())));
+                needs.push((unit.unknowns.fresh_logical(statement), Some(self.goal.at_return.clone())));
             }
         }
-        let mut precondition = chosen(needs)?;
-        let all_changed = self.of.changed(header, blocks);
-        for root in self.changed(header, blocks, &precondition) {
+        let mut precondition = combine_paths(needs)?;
+        let all_changed = self.analysis.loop_changes(header, blocks);
+        for root in self.changed_variables(header, blocks, &precondition) {
             let value = counting.as_ref().filter(|_| !leaves_early).and_then(|counting| {
-                if base(&counting.variable).as_ref() == Some(&root) {
+                if root_variable(&counting.variable).as_ref() == Some(&root) {
                     return counting.value_after();
                 }
-                self.after_iterations(header, &root, &all_changed.roots, counting.iterations()?)
+                self.value_after_iterations(header, &root, &all_changed.roots, counting.iterations()?)
             });
             precondition = match value {
-                Some(value) => change_variable(&precondition, &root, &mut |_| Some(value.clone())),
+                Some(value) => substitute_variable(&precondition, &root, &mut |_| Some(value.clone())),
                 None => unit.unknowns.forget(&precondition, &root, statement),
             };
         }
         // A statement before the counter in the header's block.
-        self.header_statements(header, precondition)
+        self.header_precondition(header, precondition)
     }
 
     /// Returns the precondition of the statements in a loop's header block.
-    fn header_statements(&mut self, header: BlockId, postcondition: Formula) -> Precondition {
-        let header_block = self.of.unit.flow.control.blocks[header];
+    fn header_precondition(&mut self, header: BlockId, postcondition: Formula) -> Precondition {
+        let header_block = self.analysis.unit.flow.control.blocks[header];
         let mut precondition = Some(postcondition);
         for position in (header_block.first.index()..header_block.last.index()).rev().map(FlowPosition::new) {
-            precondition = self.statement(position, precondition);
+            precondition = self.statement_precondition(position, precondition);
         }
         precondition
     }

@@ -7,7 +7,7 @@ use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, Type};
 /// Returns the type and the rank of the expression whose top node is `kind`.
 pub(super) fn type_and_rank(kind: &Kind) -> (Type, u8) {
     match kind {
-        Kind::Integer(_) | Kind::Bound(_) => (Type::Integer(4), 0),
+        Kind::Integer(_) | Kind::BoundVariable(_) => (Type::Integer(4), 0),
         Kind::Real(real) => (Type::Real(real.kind), 0),
         Kind::Logical(_) | Kind::ForAll(..) => (Type::Logical, 0),
         // A connective of masks is a mask.
@@ -28,14 +28,14 @@ pub(super) fn type_and_rank(kind: &Kind) -> (Type, u8) {
                 FormulaOperator::Add
                 | FormulaOperator::Subtract
                 | FormulaOperator::Multiply
-                | FormulaOperator::Divide => stronger(left.type_(), right.type_()),
+                | FormulaOperator::Divide => promoted_type(left.type_(), right.type_()),
             };
-            (if *operator == FormulaOperator::Power { stronger(type_, right.type_()) } else { type_ }, rank)
+            (if *operator == FormulaOperator::Power { promoted_type(type_, right.type_()) } else { type_ }, rank)
         }
         Kind::Negative(operand) => (operand.type_(), operand.rank()),
         Kind::Not(operand) => (Type::Logical, operand.rank()),
         Kind::Compare(_, left, right) | Kind::Equivalent(left, right) => (Type::Logical, left.rank().max(right.rank())),
-        Kind::Call(name, arguments) => of_call(name, arguments),
+        Kind::Call(name, arguments) => call_type_and_rank(name, arguments),
     }
 }
 
@@ -56,7 +56,7 @@ fn rank_of_element(array: &Formula, subscripts: &[FormulaSubscript]) -> u8 {
 }
 
 /// Returns the result type of an arithmetic operation on operands of these two types (clause 10.1.9.3).
-fn stronger(left: Type, right: Type) -> Type {
+fn promoted_type(left: Type, right: Type) -> Type {
     match (left, right) {
         (Type::Integer(left_kind), Type::Integer(right_kind)) => Type::Integer(left_kind.max(right_kind)),
         (Type::Real(left_kind), Type::Real(right_kind)) => Type::Real(left_kind.max(right_kind)),
@@ -66,7 +66,7 @@ fn stronger(left: Type, right: Type) -> Type {
     }
 }
 
-fn of_call(name: &str, arguments: &[Formula]) -> (Type, u8) {
+fn call_type_and_rank(name: &str, arguments: &[Formula]) -> (Type, u8) {
     let first = arguments.first().map_or(Type::Other, Formula::type_);
     let max_rank = arguments.iter().map(Formula::rank).max().unwrap_or(0);
     let Some(function) = intrinsics::function(name) else {

@@ -27,7 +27,7 @@ pub enum BranchChoice<'t> {
         cases: Vec<(BlockId, &'t [CaseRange])>,
     },
     /// A computed GO TO or an arithmetic IF.
-    Compared {
+    Comparison {
         /// The expression that is tested.
         value: &'t Expression,
         /// For each successor block, a list of comparisons of `value` with constants. Control goes to the block if any
@@ -41,7 +41,7 @@ type OwnStatements = IndexSlice<FlowPosition, [StatementId]>;
 
 /// Returns the rule by which the statement at a position selects the next basic block, or `None` if the choice does not
 /// depend on an expression.
-pub(super) fn choice<'t>(
+pub(super) fn branch_choice<'t>(
     tree: &'t Tree,
     statements: &OwnStatements,
     control: &ControlFlow,
@@ -61,7 +61,7 @@ pub(super) fn choice<'t>(
         | Kind::ElseIf(condition, _)
         | Kind::Do { control: DoControl::While(condition), .. } => {
             // If the block is empty, the next statement is the next header, where control goes for a false condition.
-            let is_empty = is_before_header(tree, statements, position);
+            let is_empty = has_empty_branch(tree, statements, position);
             test(condition, &|block| (Some(block) == next) != is_empty)
         }
         Kind::If { condition, action } if successors.len() == 2 => {
@@ -79,12 +79,12 @@ pub(super) fn choice<'t>(
             let label_cases =
                 (1..).zip(labels).map(|(number, &label)| (block_of_label(label), Ordering::Equal, number));
             let fallthrough_cases = [(next, Ordering::Less, 1), (next, Ordering::Greater, labels.len() as i64)];
-            Some(compared(selector, &label_cases.chain(fallthrough_cases).collect::<Vec<_>>(), successors))
+            Some(comparison_branch(selector, &label_cases.chain(fallthrough_cases).collect::<Vec<_>>(), successors))
         }
         Kind::ArithmeticIf(value, labels) => {
             let [negative, zero, positive] = labels.map(block_of_label);
             let signs = [(negative, Ordering::Less, 0), (zero, Ordering::Equal, 0), (positive, Ordering::Greater, 0)];
-            Some(compared(value, &signs, successors))
+            Some(comparison_branch(value, &signs, successors))
         }
         Kind::If { .. }
         | Kind::Do { .. }
@@ -130,7 +130,7 @@ pub(super) fn choice<'t>(
 
 /// Builds the branch of a computed GO TO or arithmetic IF, by grouping the comparisons of `value` by target block. A
 /// target is `None` if its label is not defined.
-fn compared<'t>(
+fn comparison_branch<'t>(
     value: &'t Expression,
     comparisons: &[(Option<BlockId>, Ordering, i64)],
     successors: &[BlockId],
@@ -139,12 +139,12 @@ fn compared<'t>(
         let matching_comparisons = comparisons.iter().filter(|(block, ..)| *block == Some(successor));
         matching_comparisons.map(|&(_, order, bound)| (order, bound)).collect()
     };
-    BranchChoice::Compared { value, outcomes: successors.iter().map(leading_to).collect() }
+    BranchChoice::Comparison { value, outcomes: successors.iter().map(leading_to).collect() }
 }
 
 /// Returns whether a header such as ELSE IF or CASE is directly followed by the next header of its construct, so that
 /// its branch is empty.
-fn is_before_header(tree: &Tree, statements: &OwnStatements, position: FlowPosition) -> bool {
+fn has_empty_branch(tree: &Tree, statements: &OwnStatements, position: FlowPosition) -> bool {
     let construct = tree.construct_of[statements[position]];
     let next = statements.get(position + 1);
     construct.zip(next).is_some_and(|(construct, next)| tree.constructs[construct].headers.contains(next))

@@ -59,7 +59,7 @@ struct SemiNca<'a> {
     flow: &'a ControlFlow,
     preorder: &'a [(BlockId, Option<BlockId>)],
     /// The depth-first number of each block.
-    number: IndexVec<BlockId, u32>,
+    depth_first_number: IndexVec<BlockId, u32>,
     /// The parent of each block in the depth-first tree. Both are given by their depth-first numbers.
     parent: Vec<u32>,
     /// An ancestor in the depth-first tree: the parent, until paths are compressed.
@@ -83,7 +83,7 @@ impl<'a> SemiNca<'a> {
         SemiNca {
             flow,
             preorder,
-            number,
+            depth_first_number: number,
             ancestor: parent.clone(),
             parent,
             label: identity.clone(),
@@ -99,7 +99,7 @@ impl<'a> SemiNca<'a> {
             if from.is_some() {
                 let flow = self.flow;
                 for before in flow.predecessors(block) {
-                    let label = self.least_on_path(self.number[before], number + 1);
+                    let label = self.least_on_path(self.depth_first_number[before], number + 1);
                     minimum = minimum.min(self.semidominator[label as usize]);
                 }
             }
@@ -199,7 +199,7 @@ mod tests {
     use crate::flow::{Block, FlowPosition};
 
     /// Builds a control-flow graph in which each block has one statement.
-    fn control(count: usize, edges: &[(usize, usize)]) -> ControlFlow {
+    fn graph_from_edges(count: usize, edges: &[(usize, usize)]) -> ControlFlow {
         let positions = || (0..count).map(FlowPosition::new);
         let mut graph = DiGraph::new();
         for _ in 0..count {
@@ -217,7 +217,7 @@ mod tests {
     }
 
     /// Returns the blocks that can be reached from the virtual entry without passing through `avoided`.
-    fn reached_without(flow: &ControlFlow, starts: &[BlockId], avoided: BlockId) -> IndexVec<BlockId, bool> {
+    fn reachable_avoiding(flow: &ControlFlow, starts: &[BlockId], avoided: BlockId) -> IndexVec<BlockId, bool> {
         let mut is_reached: IndexVec<BlockId, bool> = index_vec![false; flow.blocks.len()];
         let mut pending: Vec<BlockId> = starts.to_vec();
         while let Some(block) = pending.pop() {
@@ -230,14 +230,14 @@ mod tests {
 
     /// Checks the computed dominators and dominance frontiers of a graph against their definitions.
     fn check(count: usize, edges: &[(usize, usize)]) -> Result<(), TestCaseError> {
-        let flow = control(count, edges);
+        let flow = graph_from_edges(count, edges);
         let preorder = flow.preorder();
         let starts: Vec<BlockId> =
             preorder.iter().filter(|(_, from)| from.is_none()).map(|&(block, _)| block).collect();
         let dominators = Dominators::new(&flow, &preorder);
         let mut dominates: IndexVec<BlockId, IndexVec<BlockId, bool>> = IndexVec::new();
         for block in flow.blocks.indices() {
-            let reachability = reached_without(&flow, &starts, block);
+            let reachability = reachable_avoiding(&flow, &starts, block);
             dominates.push(reachability.iter().map(|is_reached| !is_reached).collect());
             for other_block in flow.blocks.indices() {
                 prop_assert_eq!(
@@ -264,7 +264,7 @@ mod tests {
 
     #[test]
     fn the_branches_of_an_if_join_after_it() {
-        let flow = control(4, &[(0, 1), (0, 2), (1, 3), (2, 3)]);
+        let flow = graph_from_edges(4, &[(0, 1), (0, 2), (1, 3), (2, 3)]);
         let dominators = Dominators::new(&flow, &flow.preorder());
         let [first, left, right, rest] = [0, 1, 2, 3].map(BlockId::new);
         assert!([left, right, rest].iter().all(|&block| dominators.dominates(first, block)));

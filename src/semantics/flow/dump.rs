@@ -6,7 +6,7 @@ use camfort_syntax::{StatementId, Tree};
 use petgraph::graph::NodeIndex;
 
 use super::position::FlowPosition;
-use super::{InductionVariable, Reaching, UnitFlow};
+use super::{InductionVariable, ReachingDefinition, UnitFlow};
 use crate::names::Resolved;
 
 /// Formats a unit's blocks with their successors, its loops with their induction variables, and the definitions that
@@ -40,13 +40,14 @@ fn write_flow(text: &mut String, tree: &Tree, resolved: &Resolved, flow: &UnitFl
             text,
             "loop {index}: lines {}-{}{parent}: {}",
             line(flow_loop.header),
-            line(flow_loop.last),
+            line(flow_loop.last_statement),
             variables.join(", ")
         )?;
     }
     for (index, usage) in flow.effects.uses.iter().enumerate() {
-        let line = |reaching: Reaching| line_at(flow.effects.definitions[reaching.definition].position).to_string();
-        let lines: Vec<String> = flow.reaching(index).into_iter().map(line).collect();
+        let line =
+            |reaching: ReachingDefinition| line_at(flow.effects.definitions[reaching.definition].position).to_string();
+        let lines: Vec<String> = flow.reaching_definitions(index).into_iter().map(line).collect();
         let variable = name(flow.effects.variables.symbol(usage.variable));
         writeln!(
             text,

@@ -25,8 +25,8 @@ define_index_type! {
 #[derive(Clone, Debug, Default)]
 pub struct Variables {
     /// The variables without components, which are the vast majority.
-    plain: FxHashMap<SymbolId, VariableId>,
-    components: FxHashMap<(SymbolId, Vec<Name>), VariableId>,
+    by_symbol: FxHashMap<SymbolId, VariableId>,
+    by_component_path: FxHashMap<(SymbolId, Vec<Name>), VariableId>,
     keys: IndexVec<VariableId, (SymbolId, Vec<Name>)>,
 }
 
@@ -34,15 +34,19 @@ impl Variables {
     /// Returns the variable with this base name and these components, creating it if necessary.
     pub fn intern(&mut self, symbol: SymbolId, components: Vec<Name>) -> VariableId {
         if components.is_empty() {
-            return *self.plain.entry(symbol).or_insert_with(|| self.keys.push((symbol, Vec::new())));
+            return *self.by_symbol.entry(symbol).or_insert_with(|| self.keys.push((symbol, Vec::new())));
         }
-        *self.components.entry((symbol, components)).or_insert_with_key(|key| self.keys.push(key.clone()))
+        *self.by_component_path.entry((symbol, components)).or_insert_with_key(|key| self.keys.push(key.clone()))
     }
 
     /// Returns the variable with this base name and these components, if the unit mentions it.
     pub fn get(&self, symbol: SymbolId, components: Vec<Name>) -> Option<VariableId> {
-        if components.is_empty() { self.plain.get(&symbol) } else { self.components.get(&(symbol, components)) }
-            .copied()
+        if components.is_empty() {
+            self.by_symbol.get(&symbol)
+        } else {
+            self.by_component_path.get(&(symbol, components))
+        }
+        .copied()
     }
 
     /// Returns the symbol of a variable's base name: `d` for `d%x`.
@@ -75,12 +79,12 @@ impl Variables {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum DefinitionKind {
     /// An assignment. The values that its right side reads flow into the variable.
-    Assigned,
+    Assignment,
     /// A CALL with the variable as an argument. The values that the callee reads to compute that argument flow into the
     /// variable.
-    Called,
+    CallArgument,
     /// A function reference that may change the variable through an argument.
-    Passed,
+    FunctionArgument,
     /// A loop header, a READ, or another statement that assigns an unknown value.
     Other,
     /// An unparsed statement, which may define the variable.
@@ -108,7 +112,7 @@ pub struct Use {
     /// The variable that is read.
     pub variable: VariableId,
     /// Whether the value flows into the assignment, the callee or the caller, and not only into a condition.
-    pub flows: bool,
+    pub is_data_flow: bool,
 }
 
 /// An effect that the text of the statements does not show. It is modelled as happening just before a statement.
@@ -155,7 +159,7 @@ impl Effects {
     /// Creates empty effects, with the capacity typically needed for this number of statements.
     pub fn with_capacity(statements: usize) -> Self {
         let mut effects = Effects::default();
-        effects.variables.plain.reserve(statements / 4);
+        effects.variables.by_symbol.reserve(statements / 4);
         effects.variables.keys.reserve(statements / 4);
         effects.definitions.reserve(statements);
         effects.uses.reserve(2 * statements);
@@ -192,7 +196,7 @@ impl Effects {
         self.definitions.sort_by_key(|definition| definition.position);
         self.sort_changes();
         // Flowing uses sort first, so that they survive deduplication.
-        self.uses.sort_unstable_by_key(|usage| (usage.position, usage.variable, !usage.flows));
+        self.uses.sort_unstable_by_key(|usage| (usage.position, usage.variable, !usage.is_data_flow));
         self.uses.dedup_by_key(|usage| (usage.position, usage.variable));
     }
 
@@ -205,10 +209,10 @@ impl Effects {
 
     /// Removes duplicate uses of a variable by the statement at `position`. No later statement may have uses recorded
     /// yet.
-    pub fn use_once(&mut self, position: FlowPosition) {
+    pub fn deduplicate_uses(&mut self, position: FlowPosition) {
         let first = self.uses.iter().rposition(|usage| usage.position != position).map_or(0, |before| before + 1);
         // Flowing uses sort first, so that they survive deduplication.
-        self.uses[first..].sort_unstable_by_key(|usage| (usage.variable, !usage.flows));
+        self.uses[first..].sort_unstable_by_key(|usage| (usage.variable, !usage.is_data_flow));
         let mut new_length = first;
         for index in first..self.uses.len() {
             if new_length == first || self.uses[new_length - 1].variable != self.uses[index].variable {
@@ -220,8 +224,8 @@ impl Effects {
     }
 
     /// Adds the implied definitions: defining `d` defines `d%x`, and defining `d%x` defines a part of `d`.
-    pub fn define_parts_and_wholes(&mut self) {
-        if self.variables.components.is_empty() {
+    pub fn add_implied_definitions(&mut self) {
+        if self.variables.by_component_path.is_empty() {
             return;
         }
         let mut by_base: FxHashMap<SymbolId, Vec<VariableId>> = FxHashMap::default();

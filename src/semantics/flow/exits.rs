@@ -10,11 +10,11 @@ use super::position::FlowPosition;
 
 /// The statements that a DO loop or a backward jump repeats.
 #[derive(Clone, Copy, Debug)]
-pub struct Repetition {
+pub struct LoopRange {
     /// The first statement, which begins a block.
     pub first: FlowPosition,
     /// The last statement.
-    pub end: FlowPosition,
+    pub last: FlowPosition,
     /// Whether the first statement is a DO statement. The branch that ends its block is then the loop's own test.
     pub is_do: bool,
 }
@@ -41,20 +41,20 @@ pub fn early_exits(
     tree: &Tree,
     statements: &IndexSlice<FlowPosition, [StatementId]>,
     control: &ControlFlow,
-    loops: &[Repetition],
+    loops: &[LoopRange],
 ) -> Vec<EarlyExits> {
     let is_end = |id: &StatementId| {
-        matches!(tree.statements[*id].kind.executed(), StatementKind::Return(_) | StatementKind::Stop { .. })
+        matches!(tree.statements[*id].kind.executed_statement(), StatementKind::Return(_) | StatementKind::Stop { .. })
     };
     let mut exits = vec![EarlyExits::default(); loops.len()];
     let (mut unopened, mut open) = ((0..loops.len()).peekable(), Vec::<usize>::new());
     for (id, block) in control.blocks.iter_enumerated() {
-        while open.pop_if(|index| loops[*index].end < block.first).is_some() {}
+        while open.pop_if(|index| loops[*index].last < block.first).is_some() {}
         open.extend(std::iter::from_fn(|| unopened.next_if(|&index| loops[index].first <= block.first)));
         for target in control.successors(id) {
             let position = control.blocks[target].first;
             for &index in open.iter().rev() {
-                let Repetition { first, end, is_do } = loops[index];
+                let LoopRange { first, last: end, is_do } = loops[index];
                 // An exit that is already recorded is recorded for the outer loops too.
                 if (first..=end).contains(&position) || exits[index].targets.contains(&target) {
                     break;
@@ -84,7 +84,9 @@ pub fn do_loop_exits(
 ) -> FxHashMap<StatementId, EarlyExits> {
     let is_do = |candidate: &&Loop| matches!(tree.statements[candidate.header].kind, StatementKind::Do { .. });
     let loops = nest.loops.iter().filter(is_do);
-    let repetitions: Vec<_> =
-        loops.clone().map(|do_loop| Repetition { first: do_loop.first, end: do_loop.end, is_do: true }).collect();
+    let repetitions: Vec<_> = loops
+        .clone()
+        .map(|do_loop| LoopRange { first: do_loop.first_position, last: do_loop.last_position, is_do: true })
+        .collect();
     loops.map(|do_loop| do_loop.header).zip(early_exits(tree, statements, control, &repetitions)).collect()
 }

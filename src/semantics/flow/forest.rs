@@ -21,7 +21,7 @@ pub struct NaturalLoops {
 impl NaturalLoops {
     /// Finds the loops of a graph with `count` nodes.
     pub fn new(count: usize, entry: usize, successors: &dyn Fn(usize) -> Vec<usize>) -> Self {
-        let (predecessors, retreating) = search(count, entry, successors);
+        let (predecessors, retreating) = depth_first_search(count, entry, successors);
         let mut result = NaturalLoops::default();
         // The header of the loop to which each node was last added.
         let mut added_to = vec![usize::MAX; count];
@@ -52,7 +52,11 @@ impl NaturalLoops {
 
 /// Searches a graph depth first. Returns two lists for each node: its reachable predecessors, and the predecessors that
 /// are its descendants in the search tree.
-fn search(count: usize, entry: usize, successors: &dyn Fn(usize) -> Vec<usize>) -> (Vec<Vec<usize>>, Vec<Vec<usize>>) {
+fn depth_first_search(
+    count: usize,
+    entry: usize,
+    successors: &dyn Fn(usize) -> Vec<usize>,
+) -> (Vec<Vec<usize>>, Vec<Vec<usize>>) {
     let (mut predecessors, mut retreating) = (vec![Vec::new(); count], vec![Vec::new(); count]);
     let (mut visited, mut on_path) = (FixedBitSet::with_capacity(count), FixedBitSet::with_capacity(count));
     let mut path: Vec<(usize, Vec<usize>)> = Vec::new();
@@ -77,7 +81,7 @@ fn search(count: usize, entry: usize, successors: &dyn Fn(usize) -> Vec<usize>) 
 /// The natural loops of a unit, as sets of blocks.
 #[derive(Debug)]
 pub struct LoopForest {
-    of_header: IndexVec<BlockId, Option<FixedBitSet>>,
+    blocks_by_header: IndexVec<BlockId, Option<FixedBitSet>>,
     /// The blocks in the strongly connected components that contain an irreducible cycle. None of these blocks counts
     /// as a loop header.
     irreducible: FixedBitSet,
@@ -89,22 +93,22 @@ impl LoopForest {
         let count = control.blocks.len();
         let successors = |block| control.successors(BlockId::new(block)).map(BlockId::index).collect();
         let natural = NaturalLoops::new(count, 0, &successors);
-        let mut forest = LoopForest { of_header: index_vec![None; count], irreducible: FixedBitSet::new() };
+        let mut forest = LoopForest { blocks_by_header: index_vec![None; count], irreducible: FixedBitSet::new() };
         for block in natural.irreducible.into_iter().map(BlockId::new) {
             if !forest.is_irreducible(block) {
-                forest.irreducible.union_with(&(&control.reachable_from(&[block]) & &control.leading_to(block)));
+                forest.irreducible.union_with(&(&control.reachable_from(&[block]) & &control.blocks_reaching(block)));
             }
         }
         for blocks in natural.loops {
             let header = BlockId::new(blocks[0]);
-            forest.of_header[header] = (!forest.is_irreducible(header)).then(|| blocks.into_iter().collect());
+            forest.blocks_by_header[header] = (!forest.is_irreducible(header)).then(|| blocks.into_iter().collect());
         }
         forest
     }
 
     /// Returns the blocks of the loop whose header is `header`, or `None` if that block is not a loop header.
     pub fn blocks(&self, header: BlockId) -> Option<&FixedBitSet> {
-        self.of_header[header].as_ref()
+        self.blocks_by_header[header].as_ref()
     }
 
     /// Returns whether a block is part of a cycle that control can enter other than through a header.

@@ -68,7 +68,7 @@ impl ControlFlow {
     }
 
     /// Returns `block` and all blocks from which control can reach it.
-    pub fn leading_to(&self, block: BlockId) -> FixedBitSet {
+    pub fn blocks_reaching(&self, block: BlockId) -> FixedBitSet {
         self.closure(&[block], petgraph::Direction::Incoming)
     }
 
@@ -120,7 +120,7 @@ pub(super) fn control_flow(
         *first = true;
     }
     // A loop begins a block even if it has no back edge.
-    loops.loops.iter().for_each(|flow_loop| leader[flow_loop.first] = true);
+    loops.loops.iter().for_each(|flow_loop| leader[flow_loop.first_position] = true);
     for (position, targets) in successors.iter_enumerated() {
         let falls_through = targets.as_slice() == [position + 1];
         if falls_through {
@@ -198,20 +198,20 @@ impl Successors<'_> {
         if let Some(construct) = self.tree.construct_of[id] {
             let shape = &self.tree.constructs[construct];
             if is_header(shape, id) && shape.headers.first() != Some(&id) && !is_sequential(shape.kind) {
-                return self.branches_from(id, shape);
+                return self.header_successors(id, shape);
             }
             if shape.headers.first() == Some(&id) {
-                return self.opening(id, statement, construct, shape);
+                return self.opening_successors(id, statement, construct, shape);
             }
             if shape.kind == ConstructKind::Do && shape.end == Some(id) {
-                return self.loop_again(construct);
+                return self.next_iteration(construct);
             }
         }
-        self.action(position, id, &statement.kind)
+        self.action_successors(position, id, &statement.kind)
     }
 
     /// Returns the successors of the opening statement of a construct.
-    fn opening(
+    fn opening_successors(
         &self,
         id: StatementId,
         statement: &Statement,
@@ -220,7 +220,7 @@ impl Successors<'_> {
     ) -> NextPositions {
         match shape.kind {
             ConstructKind::If | ConstructKind::SelectCase | ConstructKind::SelectRank | ConstructKind::SelectType => {
-                self.branches_from(id, shape)
+                self.header_successors(id, shape)
             }
             ConstructKind::Do => {
                 let is_infinite = matches!(&statement.kind, StatementKind::Do { control: DoControl::Forever, .. });
@@ -247,7 +247,7 @@ impl Successors<'_> {
 
     /// Returns the successors of a header of a branching construct: its own body, and the next header or the end of the
     /// construct. SELECT leads to every CASE, and one CASE header does not lead to the next.
-    fn branches_from(&self, id: StatementId, shape: &Construct) -> NextPositions {
+    fn header_successors(&self, id: StatementId, shape: &Construct) -> NextPositions {
         let end = self.position(shape.end.unwrap_or(shape.last + 1));
         let index = shape.headers.binary_search(&id).unwrap_or(0);
         if shape.kind == ConstructKind::If {
@@ -258,10 +258,10 @@ impl Successors<'_> {
                 None if !is_else => targets.push(end),
                 None => {}
             }
-            return self.inside_or_end(targets, shape, end);
+            return self.skip_empty_body(targets, shape, end);
         }
         if index > 0 {
-            return self.inside_or_end(smallvec![self.position(id) + 1], shape, end);
+            return self.skip_empty_body(smallvec![self.position(id) + 1], shape, end);
         }
         let mut targets: NextPositions = shape.headers[1..].iter().map(|&header| self.position(header)).collect();
         let has_default = shape.headers[1..].iter().any(|&header| self.is_default(header));
@@ -273,7 +273,7 @@ impl Successors<'_> {
 
     /// Returns `targets` with the branch body replaced by `end` if that body is empty. Control would otherwise fall
     /// into the next header of the construct, such as ELSE.
-    fn inside_or_end(&self, targets: NextPositions, shape: &Construct, end: FlowPosition) -> NextPositions {
+    fn skip_empty_body(&self, targets: NextPositions, shape: &Construct, end: FlowPosition) -> NextPositions {
         let body = targets.first().copied();
         let skip = |target: FlowPosition| {
             let id = self.statements.get(target).copied();
@@ -293,28 +293,28 @@ impl Successors<'_> {
     }
 
     /// Returns the successors of an action statement.
-    fn action(&self, position: FlowPosition, id: StatementId, kind: &StatementKind) -> NextPositions {
+    fn action_successors(&self, position: FlowPosition, id: StatementId, kind: &StatementKind) -> NextPositions {
         use StatementKind as Kind;
         let jump_targets = || self.jumps.targets(id).map(|target| self.position(target));
         match kind {
             Kind::If { action, .. } => {
-                let mut targets = self.action(position, id, &action.kind);
-                targets.extend(self.following(position, id));
+                let mut targets = self.action_successors(position, id, &action.kind);
+                targets.extend(self.fall_through(position, id));
                 targets
             }
             Kind::GoTo(_) | Kind::AssignedGoTo(..) | Kind::ArithmeticIf(..) => jump_targets().collect(),
             Kind::Return(_) | StatementKind::Stop { .. } => NextPositions::new(),
             Kind::Cycle(name) => match self.enclosing_loop(id, name.map(|name| name.name)) {
-                Some(construct) => self.loop_again(construct),
-                None => self.following(position, id),
+                Some(construct) => self.next_iteration(construct),
+                None => self.fall_through(position, id),
             },
-            Kind::Exit(name) => match self.exited(id, name.map(|name| name.name)) {
+            Kind::Exit(name) => match self.exited_construct(id, name.map(|name| name.name)) {
                 Some(construct) => self.after_construct(construct),
-                None => self.following(position, id),
+                None => self.fall_through(position, id),
             },
             Kind::Call { .. } if ends_program(self.tree, self.resolved, id, kind) => NextPositions::new(),
             Kind::ComputedGoTo(..) | Kind::Call { .. } | Kind::InputOutput(_) => {
-                jump_targets().chain(self.following(position, id)).collect()
+                jump_targets().chain(self.fall_through(position, id)).collect()
             }
             // An unparsed statement falls through, or it would make all following code unreachable.
             Kind::Unparsed(_)
@@ -329,7 +329,7 @@ impl Successors<'_> {
             | Kind::Pause(_)
             | Kind::ImageControl { .. }
             | Kind::Where { .. }
-            | Kind::Forall { .. } => self.following(position, id),
+            | Kind::Forall { .. } => self.fall_through(position, id),
             // Headers and ends that do not fall through were already handled with their constructs.
             Kind::IfThen(_)
             | Kind::ElseIf(..)
@@ -348,16 +348,16 @@ impl Successors<'_> {
             | Kind::Block
             | Kind::Critical(_)
             | Kind::ChangeTeam { .. }
-            | Kind::End { .. } => self.following(position, id),
+            | Kind::End { .. } => self.fall_through(position, id),
             // Not executed.
-            declarative!() | Kind::CrayPointer(_) => self.following(position, id),
+            declarative!() | Kind::CrayPointer(_) => self.fall_through(position, id),
         }
     }
 
     /// Returns the successor of an ordinary statement. If the statement ends a labelled DO, even as `10 END IF`, the
     /// successor is the loop's header. If the next statement begins another branch, it is the end of that construct.
     /// Otherwise it is the next position.
-    fn following(&self, position: FlowPosition, id: StatementId) -> NextPositions {
+    fn fall_through(&self, position: FlowPosition, id: StatementId) -> NextPositions {
         let mut enclosing_construct = self.tree.construct_of[id];
         while let Some(construct) = enclosing_construct {
             let shape = &self.tree.constructs[construct];
@@ -365,16 +365,16 @@ impl Successors<'_> {
                 break;
             }
             if shape.kind == ConstructKind::Do && shape.end.is_none() {
-                return self.loop_again(construct);
+                return self.next_iteration(construct);
             }
             enclosing_construct = shape.parent;
         }
-        self.not_into_next_branch(position + 1)
+        self.skip_later_branches(position + 1)
     }
 
     /// Returns `next`, unless that statement begins another branch of a construct, as ELSE does. In that case, returns
     /// the end of the construct.
-    fn not_into_next_branch(&self, next: FlowPosition) -> NextPositions {
+    fn skip_later_branches(&self, next: FlowPosition) -> NextPositions {
         let Some(&next_id) = self.statements.get(next) else { return smallvec![next] };
         let Some(construct) = self.tree.construct_of[next_id] else { return smallvec![next] };
         let shape = &self.tree.constructs[construct];
@@ -386,7 +386,7 @@ impl Successors<'_> {
     }
 
     /// Returns the position of a loop's header, as the successor of a statement that starts the next iteration.
-    fn loop_again(&self, construct: ConstructId) -> NextPositions {
+    fn next_iteration(&self, construct: ConstructId) -> NextPositions {
         let header = self.tree.constructs[construct].headers.first();
         header.map(|&header| self.position(header)).into_iter().collect()
     }
@@ -402,30 +402,30 @@ impl Successors<'_> {
                 break;
             }
             if enclosing.kind == ConstructKind::Do {
-                return self.loop_again(current);
+                return self.next_iteration(current);
             }
             outer = enclosing.parent;
         }
-        self.not_into_next_branch(self.position(shape.last + 1))
+        self.skip_later_branches(self.position(shape.last + 1))
     }
 
     /// Returns the loop that CYCLE continues: the loop with the given construct name, or else the innermost loop.
     fn enclosing_loop(&self, id: StatementId, name: Option<Name>) -> Option<ConstructId> {
-        self.enclosing(id).find(|&construct| {
+        self.enclosing_constructs(id).find(|&construct| {
             let is_loop = self.tree.constructs[construct].kind == ConstructKind::Do;
             is_loop && (name.is_none() || self.construct_name(construct) == name)
         })
     }
 
     /// Returns the construct that EXIT leaves: the named construct of any kind, or the innermost loop.
-    fn exited(&self, id: StatementId, name: Option<Name>) -> Option<ConstructId> {
+    fn exited_construct(&self, id: StatementId, name: Option<Name>) -> Option<ConstructId> {
         match name {
             None => self.enclosing_loop(id, None),
-            Some(_) => self.enclosing(id).find(|&construct| self.construct_name(construct) == name),
+            Some(_) => self.enclosing_constructs(id).find(|&construct| self.construct_name(construct) == name),
         }
     }
 
-    fn enclosing(&self, id: StatementId) -> impl Iterator<Item = ConstructId> + '_ {
+    fn enclosing_constructs(&self, id: StatementId) -> impl Iterator<Item = ConstructId> + '_ {
         std::iter::successors(self.tree.construct_of[id], |&construct| self.tree.constructs[construct].parent)
     }
 

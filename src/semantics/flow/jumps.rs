@@ -31,7 +31,7 @@ impl Jumps {
             if let Some(label) = statement.label {
                 labelled.entry(label).or_insert(id);
             }
-            if let StatementKind::Assign(label, _) = statement.kind.executed() {
+            if let StatementKind::Assign(label, _) = statement.kind.executed_statement() {
                 assigned.push(*label);
             }
         }
@@ -82,7 +82,7 @@ fn listed_labels(tree: &Tree, id: StatementId) -> Option<SmallVec<[u32; 4]>> {
         let is_branch = matches!(tree.names.text(control.keyword?.name), "end" | "err" | "eor");
         as_label(control.value.as_ref().filter(|_| is_branch)?)
     };
-    Some(match tree.statements[id].kind.executed() {
+    Some(match tree.statements[id].kind.executed_statement() {
         StatementKind::GoTo(label) => smallvec![*label],
         StatementKind::AssignedGoTo(_, labels) if labels.is_empty() => return None,
         StatementKind::AssignedGoTo(_, labels) | StatementKind::ComputedGoTo(labels, _) => SmallVec::from_slice(labels),

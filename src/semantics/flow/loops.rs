@@ -20,11 +20,11 @@ pub struct Loop {
     /// The statement that begins the loop.
     pub header: StatementId,
     /// The loop's last statement: its END statement, or the labelled statement that terminates it.
-    pub last: StatementId,
+    pub last_statement: StatementId,
     /// The position of the loop's header among the unit's statements.
-    pub first: FlowPosition,
+    pub first_position: FlowPosition,
     /// The position of the loop's last statement among the unit's statements.
-    pub end: FlowPosition,
+    pub last_position: FlowPosition,
     /// The enclosing loop.
     pub parent: Option<LoopId>,
     /// The nesting depth, which is 1 for an outermost loop.
@@ -32,7 +32,7 @@ pub struct Loop {
     /// The loop's induction variables. A DO without loop control and a DO WHILE have none.
     pub variables: Vec<InductionVariable>,
     /// Whether the iterations run in order, unlike those of DO CONCURRENT and FORALL.
-    pub sequential: bool,
+    pub is_sequential: bool,
 }
 
 /// The variable of a counted DO (R1124 do-variable), or an index of FORALL or DO CONCURRENT (R1125 index-name).
@@ -47,7 +47,7 @@ pub struct InductionVariable {
 impl InductionVariable {
     /// Returns the amount by which the variable changes in this number of iterations, or `None` if the step is unknown
     /// or the product overflows.
-    pub fn advance(&self, iterations: i64) -> Option<i64> {
+    pub fn change_over(&self, iterations: i64) -> Option<i64> {
         if iterations == 0 { Some(0) } else { self.step?.checked_mul(iterations) }
     }
 }
@@ -68,12 +68,12 @@ impl LoopNest {
     }
 
     /// Returns a loop and its enclosing loops, innermost first.
-    pub fn chain(&self, innermost: Option<LoopId>) -> impl Iterator<Item = LoopId> + '_ {
+    pub fn self_and_ancestors(&self, innermost: Option<LoopId>) -> impl Iterator<Item = LoopId> + '_ {
         std::iter::successors(innermost, |&id| self.loops[id].parent)
     }
 
     /// Returns the innermost loop that contains both loops.
-    pub fn common(&self, left: Option<LoopId>, right: Option<LoopId>) -> Option<LoopId> {
+    pub fn common_ancestor(&self, left: Option<LoopId>, right: Option<LoopId>) -> Option<LoopId> {
         let (mut left, mut right) = (left?, right?);
         // An outer loop has a smaller number than those inside it.
         while left != right {
@@ -93,13 +93,13 @@ pub(super) fn loops(
     let mut nest = LoopNest { innermost: IndexVec::with_capacity(statements.len()), ..LoopNest::default() };
     let mut open: Vec<LoopId> = Vec::new();
     for (first, &id) in statements.iter_enumerated() {
-        while open.last().is_some_and(|&innermost| nest.loops[innermost].last < id) {
+        while open.last().is_some_and(|&innermost| nest.loops[innermost].last_statement < id) {
             open.pop();
         }
         nest.innermost.push(open.last().copied());
         let statement = &tree.statements[id];
         let is_single_statement = matches!(statement.kind, StatementKind::Forall { .. });
-        let last = match last_of_loop(tree, id) {
+        let last = match last_loop_statement(tree, id) {
             Some(last) => last,
             None if is_single_statement => id,
             None => continue,
@@ -109,7 +109,16 @@ pub(super) fn loops(
         let depth = parent.map_or(0, |parent: LoopId| nest.loops[parent].depth) + 1;
         let end = statements.as_raw_slice().partition_point(|&candidate| candidate <= last).max(first.index() + 1) - 1;
         let end = FlowPosition::new(end);
-        let new = nest.loops.push(Loop { header: id, last, first, end, parent, depth, variables, sequential });
+        let new = nest.loops.push(Loop {
+            header: id,
+            last_statement: last,
+            first_position: first,
+            last_position: end,
+            parent,
+            depth,
+            variables,
+            is_sequential: sequential,
+        });
         if is_single_statement {
             if let Some(slot) = nest.innermost.last_mut() {
                 *slot = Some(new);
@@ -122,7 +131,7 @@ pub(super) fn loops(
 }
 
 /// Returns the last statement of the DO or FORALL construct that a statement opens.
-fn last_of_loop(tree: &Tree, id: StatementId) -> Option<StatementId> {
+fn last_loop_statement(tree: &Tree, id: StatementId) -> Option<StatementId> {
     let construct = &tree.constructs[tree.construct_of[id]?];
     let is_loop = matches!(construct.kind, ConstructKind::Do | ConstructKind::Forall);
     (is_loop && construct.headers.first() == Some(&id)).then_some(construct.last)
@@ -173,7 +182,7 @@ fn is_one_line(kind: &StatementKind) -> bool {
 /// Returns the value of a constant step. A signed literal is read without evaluation.
 fn constant_step(tree: &Tree, resolved: &Resolved, id: StatementId, step: &Expression) -> Option<i64> {
     if let ExpressionKind::Unary(UnaryOperator::Minus, inner) = &step.kind {
-        return resolved.constant(tree, id, inner).and_then(i64::checked_neg);
+        return resolved.integer_constant(tree, id, inner).and_then(i64::checked_neg);
     }
-    resolved.constant(tree, id, step)
+    resolved.integer_constant(tree, id, step)
 }

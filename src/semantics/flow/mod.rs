@@ -29,15 +29,17 @@ mod values;
 pub use branch::BranchChoice;
 pub use dump::dump;
 pub use effects::{Definition, DefinitionId, DefinitionKind, Effects, ImplicitEffect, Use, VariableId, Variables};
-pub use exits::{EarlyExits, Repetition, do_loop_exits, early_exits};
+pub use exits::{EarlyExits, LoopRange, do_loop_exits, early_exits};
 pub use forest::{LoopForest, NaturalLoops};
 pub use graph::{Block, BlockId, ControlFlow};
 pub use grouped::Grouped;
 pub use jumps::{Jump, Jumps, may_jump};
 pub use loops::{InductionVariable, Loop, LoopId, LoopNest};
 pub use position::FlowPosition;
-pub use reaching::Reaching;
-pub use scalar::{associated_element, canonical, may_be_scalar, scalar_at, scalar_of, selector_of};
+pub use reaching::ReachingDefinition;
+pub use scalar::{
+    associated_element, canonical_symbol, may_be_scalar, scalar_variable, scalar_variable_with_symbol, selector_of,
+};
 pub use statement::{assignment_of, ends_program, is_statement_function, names_in_text};
 pub use values::{SsaValue, SsaValues};
 
@@ -77,7 +79,7 @@ pub fn unit_flow(
     let statements = IndexVec::from_vec(statements);
     let (loops, control) = loops_and_control(tree, resolved, &statements);
     let preorder = control.preorder();
-    let values = values::values(&control, &Dominators::new(&control, &preorder), &effects);
+    let values = values::build_ssa(&control, &Dominators::new(&control, &preorder), &effects);
     UnitFlow { unit, statements, control, loops, effects, values }
 }
 
@@ -113,7 +115,7 @@ impl UnitFlow {
         position: FlowPosition,
         successors: &[BlockId],
     ) -> Option<BranchChoice<'t>> {
-        branch::choice(tree, &self.statements, &self.control, position, successors)
+        branch::branch_choice(tree, &self.statements, &self.control, position, successors)
     }
 
     /// Returns the position of a statement in the unit, or `None` if it is not one of the unit's own statements.
@@ -131,7 +133,7 @@ impl UnitFlow {
     /// Returns the positions of a loop's header and body.
     pub fn positions_of(&self, id: LoopId) -> std::ops::RangeInclusive<FlowPosition> {
         let flow_loop = &self.loops.loops[id];
-        flow_loop.first..=flow_loop.end
+        flow_loop.first_position..=flow_loop.last_position
     }
 
     /// Returns whether a variable or array may change inside a loop or its header, in whole or in part, because it is
@@ -152,7 +154,7 @@ impl UnitFlow {
     }
 
     /// Returns whether a loop contains a call that may change non-local variables.
-    pub fn calls_in(&self, id: LoopId) -> bool {
+    pub fn has_impure_call_in(&self, id: LoopId) -> bool {
         let positions = self.positions_of(id);
         let first_call = self.effects.calls.partition_point(|position| position < positions.start());
         self.effects.calls.get(first_call).is_some_and(|position| positions.contains(position))
@@ -160,7 +162,7 @@ impl UnitFlow {
 
     /// Returns whether some path from `from` to `to`, within one iteration of a loop, does not overwrite `variable`. If
     /// `to` is the loop's header, it stands for the start of the next iteration.
-    pub fn is_way_without(&self, id: LoopId, variable: VariableId, from: FlowPosition, to: FlowPosition) -> bool {
+    pub fn has_kill_free_path(&self, id: LoopId, variable: VariableId, from: FlowPosition, to: FlowPosition) -> bool {
         let positions = self.positions_of(id);
         let header = self.control.block_of[*positions.start()];
         let (first, last) = (self.control.block_of[from], self.control.block_of[to]);
@@ -216,7 +218,7 @@ impl UnitFlow {
         innermost: Option<LoopId>,
     ) -> impl Iterator<Item = (LoopId, InductionVariable)> + '_ {
         self.loops
-            .chain(innermost)
+            .self_and_ancestors(innermost)
             .flat_map(|id| self.loops.loops[id].variables.iter().map(move |&variable| (id, variable)))
     }
 }

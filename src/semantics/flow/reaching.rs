@@ -21,7 +21,7 @@ use super::values::{SsaValue, ValueId};
 
 /// A definition that reaches a use.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub struct Reaching {
+pub struct ReachingDefinition {
     /// The definition.
     pub definition: DefinitionId,
     /// The innermost loop around both the definition and the use in which the definition reaches the use within one
@@ -31,21 +31,21 @@ pub struct Reaching {
 
 impl UnitFlow {
     /// Returns the definitions that reach a use (an index into [`super::Effects::uses`]), in order.
-    pub fn reaching(&self, index: usize) -> Vec<Reaching> {
+    pub fn reaching_definitions(&self, index: usize) -> Vec<ReachingDefinition> {
         self.reaching_at_most(index, usize::MAX).unwrap_or_default()
     }
 
     /// Returns the definitions that reach a use, or `None` if there are more than `limit`.
-    pub fn reaching_at_most(&self, index: usize, limit: usize) -> Option<Vec<Reaching>> {
+    pub fn reaching_at_most(&self, index: usize, limit: usize) -> Option<Vec<ReachingDefinition>> {
         let usage = self.effects.uses[index];
         let scope = self.loops.innermost(usage.position);
         let mut definitions = Vec::new();
-        match self.values.of_use[index] {
+        match self.values.value_by_use[index] {
             None => {}
             Some(value) => match self.values.all[value] {
-                SsaValue::Defined(definition) => definitions.push(self.reached(definition, scope)),
-                SsaValue::Perhaps(..) | SsaValue::Joined(..) => {
-                    definitions = self.go_back(usage.variable, value, scope, limit)
+                SsaValue::Defined(definition) => definitions.push(self.reaching_definition(definition, scope)),
+                SsaValue::MaybeDefined(..) | SsaValue::Phi(..) => {
+                    definitions = self.collect_definitions(usage.variable, value, scope, limit)
                 }
             },
         }
@@ -56,8 +56,14 @@ impl UnitFlow {
     /// Collects the definitions that contribute to an SSA value, by walking back through its operands. Paths within
     /// inner loops are followed first, so that each definition is recorded with its innermost loop. Stops once more
     /// than `limit` definitions are found.
-    fn go_back(&self, variable: VariableId, value: ValueId, scope: Option<LoopId>, limit: usize) -> Vec<Reaching> {
-        let value_range = self.values.of_variable(variable);
+    fn collect_definitions(
+        &self,
+        variable: VariableId,
+        value: ValueId,
+        scope: Option<LoopId>,
+        limit: usize,
+    ) -> Vec<ReachingDefinition> {
+        let value_range = self.values.value_range(variable);
         let mut visited = FixedBitSet::with_capacity(value_range.len());
         let mut definitions = Vec::new();
         // Pending values in the current scope, and in outer scopes by depth. All scopes enclose the use, so a depth
@@ -74,23 +80,23 @@ impl UnitFlow {
                 if next == scope {
                     pending.push((value, next));
                 } else {
-                    outer.push((self.depth(next), value, next));
+                    outer.push((self.loop_depth(next), value, next));
                 }
             };
             match self.values.all[value] {
-                SsaValue::Defined(definition) => definitions.push(self.reached(definition, scope)),
-                SsaValue::Perhaps(definition, before) => {
-                    let reaching_definition = self.reached(definition, scope);
+                SsaValue::Defined(definition) => definitions.push(self.reaching_definition(definition, scope)),
+                SsaValue::MaybeDefined(definition, before) => {
+                    let reaching_definition = self.reaching_definition(definition, scope);
                     definitions.push(reaching_definition);
                     before.into_iter().for_each(|before| push(before, reaching_definition.scope));
                 }
-                SsaValue::Joined(block, edges) => {
-                    let scope = self.around_block(scope, block);
-                    let outer_scope = self.before_header(scope, block);
+                SsaValue::Phi(block, edges) => {
+                    let scope = self.common_loop_with_block(scope, block);
+                    let outer_scope = self.loop_before_block(scope, block);
                     self.values
-                        .ways(edges)
+                        .incoming_edges(edges)
                         .iter()
-                        .for_each(|&(from, value)| push(value, self.around_block(outer_scope, from)));
+                        .for_each(|&(from, value)| push(value, self.common_loop_with_block(outer_scope, from)));
                 }
             }
         }
@@ -100,7 +106,7 @@ impl UnitFlow {
     /// Calls `on_definition` with the definitions that reach a use through SSA values that are not yet in `visited`, in any
     /// order. The visited values are added to `visited`, so that many uses can be processed in linear time. Returns the
     /// number of values visited.
-    pub fn reaching_unvisited(
+    pub fn for_each_unvisited_definition(
         &self,
         index: usize,
         visited: &mut FixedBitSet,
@@ -108,17 +114,17 @@ impl UnitFlow {
     ) -> usize {
         let mut count = 0;
         let mut pending: SmallVec<[ValueId; 16]> = SmallVec::new();
-        let mut next = self.values.of_use[index].filter(|value| !visited.put(value.index()));
+        let mut next = self.values.value_by_use[index].filter(|value| !visited.put(value.index()));
         while let Some(value) = next.take().or_else(|| pending.pop()) {
             count += 1;
             match self.values.all[value] {
                 SsaValue::Defined(definition) => on_definition(definition),
-                SsaValue::Perhaps(definition, before) => {
+                SsaValue::MaybeDefined(definition, before) => {
                     on_definition(definition);
                     next = before.filter(|value| !visited.put(value.index()));
                 }
-                SsaValue::Joined(_, edges) => {
-                    for &(_, value) in self.values.ways(edges) {
+                SsaValue::Phi(_, edges) => {
+                    for &(_, value) in self.values.incoming_edges(edges) {
                         if !visited.put(value.index()) {
                             pending.push(value);
                         }
@@ -131,9 +137,9 @@ impl UnitFlow {
 
     /// Returns whether a use (an index into [`super::Effects::uses`]) may read the value that the variable had on entry
     /// to the unit, because some path to the use does not define the variable.
-    pub fn may_be_entered_with(&self, index: usize) -> bool {
+    pub fn may_read_entry_value(&self, index: usize) -> bool {
         let mut visited: FxHashSet<ValueId> = FxHashSet::default();
-        let mut pending = vec![self.values.of_use[index]];
+        let mut pending = vec![self.values.value_by_use[index]];
         while let Some(value) = pending.pop() {
             let Some(value) = value else { return true };
             if !visited.insert(value) {
@@ -141,9 +147,9 @@ impl UnitFlow {
             }
             match self.values.all[value] {
                 SsaValue::Defined(_) => {}
-                SsaValue::Perhaps(_, before) => pending.push(before),
-                SsaValue::Joined(block, edges) => {
-                    let incoming_values = self.values.ways(edges);
+                SsaValue::MaybeDefined(_, before) => pending.push(before),
+                SsaValue::Phi(block, edges) => {
+                    let incoming_values = self.values.incoming_edges(edges);
                     if incoming_values.len() < self.control.predecessors(block).count() {
                         return true;
                     }
@@ -154,18 +160,18 @@ impl UnitFlow {
         false
     }
 
-    fn depth(&self, scope: Option<LoopId>) -> u32 {
+    fn loop_depth(&self, scope: Option<LoopId>) -> u32 {
         scope.map_or(0, |id| self.loops.loops[id].depth)
     }
 
-    fn reached(&self, definition: DefinitionId, scope: Option<LoopId>) -> Reaching {
+    fn reaching_definition(&self, definition: DefinitionId, scope: Option<LoopId>) -> ReachingDefinition {
         let position = self.effects.definitions[definition].position;
-        Reaching { definition, scope: self.around(scope, position) }
+        ReachingDefinition { definition, scope: self.common_loop(scope, position) }
     }
 
     /// Returns the innermost loop that contains both the loop `scope` and the statement at `position`. A loop's header
     /// counts as part of the loop.
-    fn around(&self, scope: Option<LoopId>, position: FlowPosition) -> Option<LoopId> {
+    fn common_loop(&self, scope: Option<LoopId>, position: FlowPosition) -> Option<LoopId> {
         let mut current = scope;
         while let Some(id) = current.filter(|&id| !self.positions_of(id).contains(&position)) {
             current = self.loops.loops[id].parent;
@@ -173,13 +179,13 @@ impl UnitFlow {
         current
     }
 
-    fn around_block(&self, scope: Option<LoopId>, block: BlockId) -> Option<LoopId> {
-        self.around(scope, self.control.blocks[block].first)
+    fn common_loop_with_block(&self, scope: Option<LoopId>, block: BlockId) -> Option<LoopId> {
+        self.common_loop(scope, self.control.blocks[block].first)
     }
 
     /// Returns the innermost loop in which a backward path stays within one iteration, once the path has passed the
     /// entry of `block`. This is `scope`, or the enclosing loop if `block` is the header of `scope`.
-    fn before_header(&self, scope: Option<LoopId>, block: BlockId) -> Option<LoopId> {
+    fn loop_before_block(&self, scope: Option<LoopId>, block: BlockId) -> Option<LoopId> {
         let first = self.control.blocks[block].first;
         match scope {
             Some(id) if *self.positions_of(id).start() == first => self.loops.loops[id].parent,
@@ -217,8 +223,12 @@ mod tests {
         };
         let uses = (0..flow.effects.uses.len()).filter(|&index| flow.effects.uses[index].position == line);
         let index = uses.into_iter().find(is_named).expect("the line uses the variable");
-        let line_of = |reaching: &super::Reaching| flow.effects.definitions[reaching.definition].position.index();
-        flow.reaching(index).iter().map(|reaching| (line_of(reaching), reaching.scope.map(|id| id.index()))).collect()
+        let line_of =
+            |reaching: &super::ReachingDefinition| flow.effects.definitions[reaching.definition].position.index();
+        flow.reaching_definitions(index)
+            .iter()
+            .map(|reaching| (line_of(reaching), reaching.scope.map(|id| id.index())))
+            .collect()
     }
 
     #[test]
@@ -266,11 +276,11 @@ mod tests {
                         (tree.names.text(resolved.symbol(counter.symbol).name), counter.step.unwrap_or(0))
                     });
                     (
-                        flow_loop.first.index(),
-                        flow_loop.end.index(),
+                        flow_loop.first_position.index(),
+                        flow_loop.last_position.index(),
                         flow_loop.parent.map(|parent| parent.index()),
                         flow_loop.depth,
-                        flow_loop.sequential,
+                        flow_loop.is_sequential,
                         counters.collect::<Vec<_>>(),
                     )
                 })

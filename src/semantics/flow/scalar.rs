@@ -6,7 +6,7 @@ use crate::names::{PartClass, Resolved, SymbolId, SymbolKind};
 
 /// Returns the scalar variable that a reference denotes, if any, as its base symbol and components. `x` and `d%x`
 /// qualify, but the array element `a(i)` does not.
-pub fn scalar_of(
+pub fn scalar_variable(
     tree: &Tree,
     resolved: &Resolved,
     id: StatementId,
@@ -17,12 +17,12 @@ pub fn scalar_of(
         return None;
     }
     let first = reference.parts.first()?;
-    scalar_at(tree, resolved, id, reference, resolved.symbol_at(id, first.name.name)?)
+    scalar_variable_with_symbol(tree, resolved, id, reference, resolved.symbol_at(id, first.name.name)?)
 }
 
 /// Returns the scalar variable that a reference denotes, if any. The reference must pass [`may_be_scalar`], and
 /// `symbol` must be the symbol of its first name.
-pub fn scalar_at(
+pub fn scalar_variable_with_symbol(
     tree: &Tree,
     resolved: &Resolved,
     id: StatementId,
@@ -34,15 +34,15 @@ pub fn scalar_at(
     }
     let is_scalar_class = |class| matches!(class, PartClass::Scalar | PartClass::Unknown | PartClass::Substring);
     if let [part] = reference.parts.as_slice() {
-        let class = resolved.class_of(symbol, part);
+        let class = resolved.classify_first_part(symbol, part);
         let is_scalar = class == PartClass::Substring || part.lists.is_empty() && is_scalar_class(class);
-        return is_scalar.then(|| (canonical(resolved, symbol), Vec::new()));
+        return is_scalar.then(|| (canonical_symbol(resolved, symbol), Vec::new()));
     }
     let without_lists = reference.parts.iter().all(|part| part.lists.is_empty());
     let classes = resolved.classify(tree, id, reference);
     let is_scalar =
         classes.iter().copied().all(is_scalar_class) && (without_lists || classes.contains(&PartClass::Substring));
-    is_scalar.then(|| (canonical(resolved, symbol), resolved.component_path(&reference.parts)))
+    is_scalar.then(|| (canonical_symbol(resolved, symbol), resolved.component_path(&reference.parts)))
 }
 
 /// Returns whether a reference may be a scalar variable. A reference with parentheses qualifies only if it may be a
@@ -55,7 +55,9 @@ pub fn may_be_scalar(reference: &Reference) -> bool {
 /// Returns the selector of an associate name, with the statement that associates them. Returns `None` if the selector
 /// is a whole variable.
 pub fn selector_of<'t>(tree: &'t Tree, resolved: &Resolved, symbol: SymbolId) -> Option<(StatementId, &'t Expression)> {
-    let SymbolKind::AssociateName { statement, index, whole: None } = resolved.symbol(symbol).kind else { return None };
+    let SymbolKind::AssociateName { statement, index, whole_variable: None } = resolved.symbol(symbol).kind else {
+        return None;
+    };
     let selector = tree.statements[statement].kind.selectors().nth(index as usize)?;
     Some((statement, selector))
 }
@@ -77,8 +79,9 @@ pub fn associated_element<'t>(
 
 /// Resolves aliases: an associate name of a whole variable, or a second name of a module variable, maps to that
 /// variable.
-pub fn canonical(resolved: &Resolved, symbol: SymbolId) -> SymbolId {
-    let symbol = if let SymbolKind::AssociateName { whole: Some(variable), .. } = resolved.symbol(symbol).kind {
+pub fn canonical_symbol(resolved: &Resolved, symbol: SymbolId) -> SymbolId {
+    let symbol = if let SymbolKind::AssociateName { whole_variable: Some(variable), .. } = resolved.symbol(symbol).kind
+    {
         variable
     } else {
         symbol

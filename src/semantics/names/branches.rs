@@ -12,7 +12,7 @@ use super::constant::Constant;
 use super::declared::{
     Declared, DeclaredDerivedType, DeclaredKind, DeclaredShape, DeclaredType, ModuleSummary, Properties,
 };
-use super::summary::renumber;
+use super::summary::renumber_types;
 
 /// Returns one summary for each module of a file, given the file's summaries in each of its configurations.
 pub fn merge_branches(summaries: Vec<ModuleSummary>) -> Vec<ModuleSummary> {
@@ -34,39 +34,39 @@ fn merge_module(variants: Vec<ModuleSummary>) -> ModuleSummary {
     let mut symbols = MergedDeclarations::default();
     let mut components: Vec<MergedDeclarations> = Vec::new();
     for mut variant in variants {
-        let numbers = type_numbers(&mut merged.types, &variant.types);
+        let numbers = map_type_indices(&mut merged.types, &variant.types);
         components.resize_with(merged.types.len(), MergedDeclarations::default);
         for (declared, index) in variant.types.into_iter().zip(0..) {
             let (merged_type, components) =
                 (&mut merged.types[numbers[&index] as usize], &mut components[numbers[&index] as usize]);
-            merged_type.is_open |= declared.is_open || declared.parent != merged_type.parent;
+            merged_type.is_incomplete |= declared.is_incomplete || declared.parent != merged_type.parent;
             let bindings = declared.bindings.into_iter().filter(|binding| !merged_type.bindings.contains(binding));
             merged_type.bindings.extend(bindings.collect::<Vec<_>>());
             components.add(declared.components, &numbers);
         }
         let old_count = symbols.declarations.len() as u32;
         let positions = symbols.add(variant.symbols, &numbers);
-        merged
-            .order
-            .extend(variant.order.iter().map(|&index| positions[index as usize]).filter(|&new| new >= old_count));
-        for (name, is_private) in variant.access.private {
-            *merged.access.private.entry(name).or_insert(true) &= is_private;
+        merged.mention_order.extend(
+            variant.mention_order.iter().map(|&index| positions[index as usize]).filter(|&new| new >= old_count),
+        );
+        for (name, is_private) in variant.access.is_private_by_name {
+            *merged.access.is_private_by_name.entry(name).or_insert(true) &= is_private;
         }
         variant
             .external_functions
             .retain(|new| merged.external_functions.iter().all(|existing| existing.name != new.name));
         merged.external_functions.extend(variant.external_functions);
         merged.access.default_private |= variant.access.default_private;
-        merged.is_open |= variant.is_open;
+        merged.is_incomplete |= variant.is_incomplete;
         merged.fingerprint = merged.fingerprint.rotate_left(1) ^ variant.fingerprint;
         (merged.name, merged.file, merged.host) = (variant.name, variant.file, variant.host);
     }
     for (declared, components) in merged.types.iter_mut().zip(components) {
-        declared.is_open |= !components.conflicts.is_empty();
+        declared.is_incomplete |= !components.conflicts.is_empty();
         declared.components = components.finish().0;
     }
     // A name that one branch declares and another imports has no common declaration either.
-    let imported = merged.uses.iter().flat_map(|declared| declared.remote_of.keys());
+    let imported = merged.uses.iter().flat_map(|declared| declared.remote_by_local.keys());
     let imported: Vec<u32> = imported.filter_map(|name| symbols.positions.get(name).copied()).collect();
     let is_data = |&index: &u32| {
         matches!(symbols.declarations[index as usize].kind, DeclaredKind::Data | DeclaredKind::Parameter(_))
@@ -74,12 +74,12 @@ fn merge_module(variants: Vec<ModuleSummary>) -> ModuleSummary {
     let imported: Vec<u32> = imported.into_iter().filter(is_data).collect();
     for &index in &imported {
         let name = &symbols.declarations[index as usize].name;
-        merged.uses.iter_mut().for_each(|declared| drop(declared.remote_of.remove(name)));
+        merged.uses.iter_mut().for_each(|declared| drop(declared.remote_by_local.remove(name)));
     }
     symbols.conflicts.extend(imported);
-    merged.is_open |= !symbols.conflicts.is_empty();
+    merged.is_incomplete |= !symbols.conflicts.is_empty();
     let (declarations, positions) = symbols.finish();
-    merged.order = merged.order.iter().filter_map(|&index| positions[index as usize]).collect();
+    merged.mention_order = merged.mention_order.iter().filter_map(|&index| positions[index as usize]).collect();
     ModuleSummary { symbols: declarations, ..merged }
 }
 
@@ -96,12 +96,12 @@ fn merge_uses(merged: &mut ModuleSummary, variants: &[ModuleSummary]) {
             merged.uses.push(declared.clone());
         }
     }
-    merged.is_open |= has_alternatives;
+    merged.is_incomplete |= has_alternatives;
 }
 
 /// Maps the index of each derived type in one configuration's summary to its index in `merged`. A type that is not yet
 /// in `merged` is added without components and bindings.
-fn type_numbers(
+fn map_type_indices(
     merged: &mut Vec<DeclaredDerivedType<String>>,
     types: &[DeclaredDerivedType<String>],
 ) -> HashMap<u32, u32> {
@@ -116,7 +116,7 @@ fn type_numbers(
                 parent,
                 components: Vec::new(),
                 bindings: Vec::new(),
-                is_open: false,
+                is_incomplete: false,
             });
             merged.len() - 1
         }) as u32
@@ -137,7 +137,7 @@ impl MergedDeclarations {
     /// Merges in the declarations from one preprocessor configuration, and returns their indices in the merged list.
     fn add(&mut self, declarations: Vec<Declared<String>>, type_numbers: &HashMap<u32, u32>) -> Vec<u32> {
         let add = |mut declared: Declared<String>| {
-            renumber(&mut declared, type_numbers);
+            renumber_types(&mut declared, type_numbers);
             let position = *self.positions.entry(declared.name.clone()).or_insert(self.declarations.len() as u32);
             match self.declarations.get_mut(position as usize) {
                 Some(existing) => self.conflicts.extend((!keep_common_part(existing, &declared)).then_some(position)),
@@ -178,8 +178,8 @@ fn keep_common_part(merged: &mut Declared<String>, variant: &Declared<String>) -
         }
         _ => return false,
     }
-    merged.properties.protected |= variant.properties.protected;
-    merged.properties == Properties { protected: merged.properties.protected, ..variant.properties }
+    merged.attributes.protected |= variant.attributes.protected;
+    merged.attributes == Properties { protected: merged.attributes.protected, ..variant.attributes }
         && keep_common_type(merged.type_.as_mut(), variant.type_.as_ref())
         && keep_common_shape(merged.shape.as_mut(), variant.shape.as_ref())
 }

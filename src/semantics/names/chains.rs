@@ -13,24 +13,24 @@ use super::scopes::{HostAssociation, Scope, ScopeKind, Scopes};
 use super::symbol::ScopeId;
 
 /// The number of scopes that are searched one by one before the index is used.
-const NEAR: usize = 8;
+const MAX_LINEAR_SEARCH: usize = 8;
 
 /// The index that speeds up name lookup through the nested scopes of a file.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Chains {
+pub(super) struct ScopeIndex {
     /// For each scope, the nearest enclosing gate (see the module comment), or the scope itself if it is a gate.
     gates: IndexVec<ScopeId, ScopeId>,
     /// For each scope that is a link (see the module comment), the last link nested in it, or the scope itself if there
     /// is none.
-    last_inside: IndexVec<ScopeId, ScopeId>,
+    last_nested_link: IndexVec<ScopeId, ScopeId>,
     /// For each name, the link scopes (see the module comment) that own a symbol of that name, in source order.
-    owners: FxHashMap<Name, Vec<ScopeId>>,
+    owners_by_name: FxHashMap<Name, Vec<ScopeId>>,
 }
 
-impl Chains {
+impl ScopeIndex {
     /// Builds the index for scopes that have no symbols yet. `has_host` returns whether a scope sees the names of a
     /// submodule's ancestor.
-    pub(super) fn new(scopes: &Scopes, has_host: impl Fn(ScopeId) -> bool) -> Chains {
+    pub(super) fn new(scopes: &Scopes, has_host: impl Fn(ScopeId) -> bool) -> ScopeIndex {
         let mut gates = IndexVec::with_capacity(scopes.all.len());
         for (id, scope) in scopes.all.iter_enumerated() {
             let gate = match scope.parent {
@@ -47,13 +47,13 @@ impl Chains {
                 last_inside[parent] = last_inside[parent].max(last_inside[id]);
             }
         }
-        Chains { gates, last_inside, owners: FxHashMap::default() }
+        ScopeIndex { gates, last_nested_link: last_inside, owners_by_name: FxHashMap::default() }
     }
 
     /// Records that a scope owns a symbol with this name.
-    pub(super) fn enter(&mut self, scope: ScopeId, name: Name) {
+    pub(super) fn add_owner(&mut self, scope: ScopeId, name: Name) {
         if self.gates[scope] != scope {
-            let owners = self.owners.entry(name).or_default();
+            let owners = self.owners_by_name.entry(name).or_default();
             if let Err(position) = owners.binary_search(&scope) {
                 owners.insert(position, scope);
             }
@@ -72,7 +72,7 @@ impl Chains {
     ) -> Result<T, ScopeId> {
         let gate = self.gates[scope];
         let mut current = scope;
-        for _ in 0..NEAR {
+        for _ in 0..MAX_LINEAR_SEARCH {
             if let Some(symbol) = find_in_scope(current) {
                 return Ok(symbol);
             }
@@ -81,10 +81,10 @@ impl Chains {
                 _ => return Err(gate),
             }
         }
-        let owners = self.owners.get(&name).map_or(&[][..], Vec::as_slice);
+        let owners = self.owners_by_name.get(&name).map_or(&[][..], Vec::as_slice);
         let before = owners.partition_point(|&owner| owner <= current);
         let enclosing = owners[..before].iter().rev().take_while(|&&owner| owner > gate);
-        let owner = enclosing.copied().find(|&owner| self.last_inside[owner] >= current);
+        let owner = enclosing.copied().find(|&owner| self.last_nested_link[owner] >= current);
         find_in_scope(owner.unwrap_or(gate)).ok_or(gate)
     }
 }
@@ -94,5 +94,5 @@ fn is_link(scope: &Scope) -> bool {
         ScopeKind::Block(_) | ScopeKind::Associate(_) | ScopeKind::Guard(..) | ScopeKind::Type(_) => true,
         ScopeKind::File | ScopeKind::Unit(_) => false,
     };
-    is_construct && scope.association == HostAssociation::All && scope.uses.is_empty() && scope.unseen.is_empty()
+    is_construct && scope.association == HostAssociation::All && scope.uses.is_empty() && scope.unseen_code.is_empty()
 }

@@ -5,17 +5,17 @@ use smallvec::{SmallVec, smallvec};
 
 use super::components::intrinsic_part_type;
 use super::declared::Properties;
-use super::entity::{EntityProperties, resolve_type, type_of};
+use super::entity::{EntityProperties, declared_type, resolve_type};
 use super::resolve::Resolution;
 use super::resolved::{Member, Resolved};
 use super::symbol::*;
-use super::unseen::TypeOwner;
+use super::unseen::PlaceholderKey;
 
 /// The meaning of each part of a reference such as `a(i)%b(j)`, in order. Most references have one part.
 pub type PartClasses = SmallVec<[PartClass; 4]>;
 
 /// The meaning of each part of a reference such as `a(i)%b(j)`, with the declared type and shape of the last part.
-struct Classified<'a> {
+struct ClassifiedReference<'a> {
     classes: PartClasses,
     type_: Option<SymbolType>,
     shape: Option<&'a Shape>,
@@ -27,18 +27,23 @@ impl Resolved {
         // Fast path: most references have one part, and only its class is needed.
         if let [part] = reference.parts.as_slice() {
             let symbol = self.symbol_at(statement, part.name.name);
-            return smallvec![symbol.map_or(PartClass::Unknown, |symbol| self.class_of(symbol, part))];
+            return smallvec![symbol.map_or(PartClass::Unknown, |symbol| self.classify_first_part(symbol, part))];
         }
-        self.classify_in(tree, self.scope_of(statement), reference).classes
+        self.classify_in_scope(tree, self.scope_of(statement), reference).classes
     }
 
     /// Classifies the first part of a reference, whose name resolves to `symbol`.
-    pub fn class_of(&self, symbol: SymbolId, first: &Part) -> PartClass {
+    pub fn classify_first_part(&self, symbol: SymbolId, first: &Part) -> PartClass {
         class_of(self.symbol(symbol), first)
     }
 
     /// Returns, for each part of a reference such as `a(i)%b(j)`, the declared shape if that part names an array.
-    pub fn shapes(&self, tree: &Tree, statement: StatementId, reference: &Reference) -> SmallVec<[Option<&Shape>; 2]> {
+    pub fn part_shapes(
+        &self,
+        tree: &Tree,
+        statement: StatementId,
+        reference: &Reference,
+    ) -> SmallVec<[Option<&Shape>; 2]> {
         let mut shapes = SmallVec::new();
         self.walk_parts(tree, self.scope_of(statement), reference, &mut |_, shape| shapes.push(shape));
         shapes
@@ -51,17 +56,17 @@ impl Resolved {
 
     /// Returns the rank of an expression in a statement, if it is known.
     pub fn rank(&self, tree: &Tree, statement: StatementId, expression: &Expression) -> Option<u8> {
-        self.shape_in(tree, self.scope_of(statement), expression).0.map(|shape| shape.rank)
+        self.shape_and_type(tree, self.scope_of(statement), expression).0.map(|shape| shape.rank)
     }
 
-    fn classify_in(&self, tree: &Tree, scope: ScopeId, reference: &Reference) -> Classified<'_> {
+    fn classify_in_scope(&self, tree: &Tree, scope: ScopeId, reference: &Reference) -> ClassifiedReference<'_> {
         let mut classes = PartClasses::new();
         let mut last = None;
         let type_ = self.walk_parts(tree, scope, reference, &mut |class, shape| {
             classes.push(class);
             last = shape;
         });
-        Classified { classes, type_, shape: last }
+        ClassifiedReference { classes, type_, shape: last }
     }
 
     /// Determines the meaning and shape of each part of a reference such as `a(i)%b(j)`, and returns the type of the
@@ -80,7 +85,7 @@ impl Resolved {
                 let symbol = self.find(scope, part.name.name).map(|id| self.symbol(id));
                 let class = symbol.map_or(PartClass::Unknown, |symbol| class_of(symbol, part));
                 last = symbol.and_then(|symbol| symbol.type_);
-                owner = Some(TypeOwner::Variable(part.name.name));
+                owner = Some(PlaceholderKey::Variable(part.name.name));
                 on_part(class, symbol.and_then(|symbol| symbol.shape.as_ref()));
                 continue;
             }
@@ -94,12 +99,12 @@ impl Resolved {
                 continue;
             }
             let structure = last.and_then(|type_| type_.derived());
-            let structure = structure.or_else(|| self.unseen.find(owner?));
+            let structure = structure.or_else(|| self.placeholder_types.find(owner?));
             let member = structure.map_or(Member::Absent, |id| self.member(id, name));
             owner = None;
             let (class, type_, shape) = match member {
                 Member::Component(component, holder) => {
-                    owner = Some(TypeOwner::Component(holder, part.name.name));
+                    owner = Some(PlaceholderKey::Component(holder, part.name.name));
                     (component_class(component, part), component.type_, component.shape.as_ref())
                 }
                 Member::Binding(..) => (PartClass::Function, None, None),
@@ -112,26 +117,35 @@ impl Resolved {
     }
 
     /// Returns the shape of an expression (rank 0 for a scalar, `None` if unknown) and, for a reference, its type.
-    fn shape_in(&self, tree: &Tree, scope: ScopeId, expression: &Expression) -> (Option<Shape>, Option<SymbolType>) {
+    fn shape_and_type(
+        &self,
+        tree: &Tree,
+        scope: ScopeId,
+        expression: &Expression,
+    ) -> (Option<Shape>, Option<SymbolType>) {
         match &expression.kind {
             ExpressionKind::Reference(reference) => {
-                let classified = self.classify_in(tree, scope, reference);
+                let classified = self.classify_in_scope(tree, scope, reference);
                 (self.reference_shape(tree, scope, reference, &classified), classified.type_)
             }
-            ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(_, inner) => self.shape_in(tree, scope, inner),
+            ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(_, inner) => {
+                self.shape_and_type(tree, scope, inner)
+            }
             ExpressionKind::Binary(operations) => {
-                let mut result = Some(Shape::of_rank(0));
+                let mut result = Some(Shape::with_rank(0));
                 for operand in operations.operands() {
-                    match self.shape_in(tree, scope, operand).0 {
-                        Some(shape) if shape.rank > 0 => return (Some(Shape::of_rank(usize::from(shape.rank))), None),
+                    match self.shape_and_type(tree, scope, operand).0 {
+                        Some(shape) if shape.rank > 0 => {
+                            return (Some(Shape::with_rank(usize::from(shape.rank))), None);
+                        }
                         Some(_) => {}
                         None => result = None,
                     }
                 }
                 (result, None)
             }
-            ExpressionKind::ArrayConstructor { .. } => (Some(Shape::of_rank(1)), None),
-            ExpressionKind::Literal(_) | ExpressionKind::Complex(_) => (Some(Shape::of_rank(0)), None),
+            ExpressionKind::ArrayConstructor { .. } => (Some(Shape::with_rank(1)), None),
+            ExpressionKind::Literal(_) | ExpressionKind::Complex(_) => (Some(Shape::with_rank(0)), None),
             ExpressionKind::Substring(..)
             | ExpressionKind::Conditional(..)
             | ExpressionKind::PercentFunction(..)
@@ -147,10 +161,10 @@ impl Resolved {
         tree: &Tree,
         scope: ScopeId,
         reference: &Reference,
-        classified: &Classified<'_>,
+        classified: &ClassifiedReference<'_>,
     ) -> Option<Shape> {
         if self.is_parameter_inquiry(reference) {
-            return Some(Shape::of_rank(0));
+            return Some(Shape::with_rank(0));
         }
         let mut rank = 0;
         for (part, class) in reference.parts.iter().zip(&classified.classes) {
@@ -164,9 +178,9 @@ impl Resolved {
                             // The number of subscripts that it represents is not tracked.
                             ArgumentValue::Multiple(_) => return None,
                             // A vector subscript keeps its dimension.
-                            ArgumentValue::Expression(index) => {
-                                usize::from(self.shape_in(tree, scope, index).0.is_some_and(|shape| shape.rank > 0))
-                            }
+                            ArgumentValue::Expression(index) => usize::from(
+                                self.shape_and_type(tree, scope, index).0.is_some_and(|shape| shape.rank > 0),
+                            ),
                             ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted => 0,
                         };
                     }
@@ -182,18 +196,18 @@ impl Resolved {
         match classified.shape {
             // A whole array keeps its bounds.
             Some(shape) if is_whole_array && usize::from(shape.rank) == rank => Some(shape.clone()),
-            _ => Some(sectioned(rank)),
+            _ => Some(section_shape(rank)),
         }
     }
 }
 
 /// Returns the shape of an array section of this rank. All lower bounds are 1.
-fn sectioned(rank: usize) -> Shape {
-    Shape { bounds: vec![Bounds { lower: Some(1), upper: None }; rank], ..Shape::of_rank(rank) }
+fn section_shape(rank: usize) -> Shape {
+    Shape { bounds: vec![Bounds { lower: Some(1), upper: None }; rank], ..Shape::with_rank(rank) }
 }
 
 /// Returns whether a selector is a whole variable of assumed rank.
-fn is_assumed(resolved: &Resolved, variable: Option<SymbolId>) -> bool {
+fn is_assumed_rank(resolved: &Resolved, variable: Option<SymbolId>) -> bool {
     variable.and_then(|id| resolved.symbol(id).shape.as_ref()).is_some_and(|shape| shape.rank == 0)
 }
 
@@ -244,22 +258,22 @@ fn component_class(component: &TypeComponent, part: &Part) -> PartClass {
 impl Resolution<'_> {
     /// Declares the associate names that a construct header or a guard such as TYPE IS introduces. `opened` is the
     /// scope that the statement opens.
-    pub(super) fn enter_associate_names(&mut self, statement: StatementId, opened: ScopeId) {
+    pub(super) fn declare_associate_names(&mut self, statement: StatementId, opened: ScopeId) {
         let tree = self.tree;
-        let outer = self.resolved.scopes.of_statement[statement];
+        let outer = self.resolved.scopes.by_statement[statement];
         let kind = &tree.statements[statement].kind;
         if let StatementKind::Associate(associations) | StatementKind::ChangeTeam { associations, .. } = kind {
             for (association, index) in associations.iter().zip(0..) {
-                let (shape, type_) = self.resolved.shape_in(tree, outer, &association.selector);
+                let (shape, type_) = self.resolved.shape_and_type(tree, outer, &association.selector);
                 let declaration_site = (statement, index, association.name);
-                self.enter_associate(opened, outer, declaration_site, &association.selector, (shape, type_));
+                self.declare_associate_name(opened, outer, declaration_site, &association.selector, (shape, type_));
             }
         }
         if let StatementKind::TypeGuard(guard, _) = kind {
             let narrowed = match guard {
                 TypeGuard::TypeIs(spec) | TypeGuard::ClassIs(spec) => {
-                    let type_ = type_of(spec, None, &tree.names);
-                    self.enter_unseen_type(outer, &type_);
+                    let type_ = declared_type(spec, None, &tree.names);
+                    self.add_guard_placeholder_type(outer, &type_);
                     let mut type_ = resolve_type(&type_, &self.view(outer));
                     if let (TypeGuard::ClassIs(_), BaseType::Derived(id)) = (guard, type_.base) {
                         type_.base = BaseType::Class(id);
@@ -268,22 +282,22 @@ impl Resolution<'_> {
                 }
                 TypeGuard::Default => None,
             };
-            self.enter_guarded(opened, outer, |shape, type_| (shape, narrowed.or(type_)));
+            self.declare_guard_associate_name(opened, outer, |shape, type_| (shape, narrowed.or(type_)));
         }
         if let StatementKind::RankCase(case, _) = kind {
             let rank = match case {
-                RankCase::Rank(rank) => self.resolved.constant(tree, statement, rank),
+                RankCase::Rank(rank) => self.resolved.integer_constant(tree, statement, rank),
                 RankCase::Star => Some(1),
                 RankCase::Default => None,
             };
-            let ranked = rank.and_then(|rank| usize::try_from(rank).ok()).map(Shape::of_rank);
-            self.enter_guarded(opened, outer, |shape, type_| (ranked.or(shape), type_));
+            let ranked = rank.and_then(|rank| usize::try_from(rank).ok()).map(Shape::with_rank);
+            self.declare_guard_associate_name(opened, outer, |shape, type_| (ranked.or(shape), type_));
         }
     }
 
     /// Declares the associate name of a SELECT TYPE or SELECT RANK construct in the scope of one of its guards, such as
     /// TYPE IS.
-    fn enter_guarded(
+    fn declare_guard_associate_name(
         &mut self,
         opened: ScopeId,
         outer: ScopeId,
@@ -304,11 +318,11 @@ impl Resolution<'_> {
             },
             _ => return,
         };
-        let (shape, type_) = self.resolved.shape_in(tree, outer, &selector.selector);
-        self.enter_associate(opened, outer, (header, 0, name), &selector.selector, narrow(shape, type_));
+        let (shape, type_) = self.resolved.shape_and_type(tree, outer, &selector.selector);
+        self.declare_associate_name(opened, outer, (header, 0, name), &selector.selector, narrow(shape, type_));
     }
 
-    fn enter_associate(
+    fn declare_associate_name(
         &mut self,
         opened: ScopeId,
         outer: ScopeId,
@@ -321,17 +335,18 @@ impl Resolution<'_> {
         let selector_symbol = variable.and_then(|name| self.resolved.find(outer, name.name));
         // An assumed-rank selector stays assumed-rank unless the guard specifies a rank.
         let shape = shape.or_else(|| selector_symbol.and_then(|id| self.resolved.symbol(id).shape.clone()));
-        let shape = shape
-            .filter(|shape| shape.rank > 0 || shape.bounds.is_empty() && is_assumed(&self.resolved, selector_symbol));
+        let shape = shape.filter(|shape| {
+            shape.rank > 0 || shape.bounds.is_empty() && is_assumed_rank(&self.resolved, selector_symbol)
+        });
         // Nested associations all point directly to the underlying variable.
         let outer = selector_symbol.map(|id| &self.resolved.symbol(id).kind);
-        let underlying_variable = if let Some(&SymbolKind::AssociateName { whole: Some(id), .. }) = outer {
+        let underlying_variable = if let Some(&SymbolKind::AssociateName { whole_variable: Some(id), .. }) = outer {
             Some(id)
         } else {
             selector_symbol
         };
-        let kind = SymbolKind::AssociateName { statement, index, whole: underlying_variable };
+        let kind = SymbolKind::AssociateName { statement, index, whole_variable: underlying_variable };
         let facts = EntityProperties { kind, type_, shape, ..EntityProperties::unknown() };
-        self.enter(opened, name.name, facts, Properties::default(), Some(name.span));
+        self.add_symbol(opened, name.name, facts, Properties::default(), Some(name.span));
     }
 }

@@ -12,7 +12,7 @@ use super::entity::Resolver;
 use super::resolve::Resolution;
 use super::resolved::{Member, Resolved};
 use super::symbol::{BaseType, ScopeId, Shape, SymbolType, TypeComponent, TypeId};
-use super::unseen::TypeOwner;
+use super::unseen::PlaceholderKey;
 
 impl Resolved {
     /// Returns whether a part of a reference is a parent component (7.5.7.2), as `base` is in `child%base%n`.
@@ -36,11 +36,11 @@ impl Resolved {
 impl Resolution<'_> {
     /// Creates placeholders for derived types that the file's declarations refer to but whose definitions were not
     /// found. `parents` lists the types that the file's types extend, each with its scope.
-    pub(super) fn enter_unseen_types(&mut self, parents: impl Iterator<Item = (ScopeId, Name)>) {
+    pub(super) fn add_placeholder_types(&mut self, parents: impl Iterator<Item = (ScopeId, Name)>) {
         let scopes = &self.resolved.scopes.all;
         let declared = scopes.iter_enumerated().flat_map(|(scope, declarations)| {
             let types = declarations.symbols.iter().filter_map(|declared| declared.type_.as_ref());
-            types.filter_map(move |type_| Some((scope, name_of(type_)?)))
+            types.filter_map(move |type_| Some((scope, derived_type_name(type_)?)))
         });
         let type_names: FxHashSet<(ScopeId, Name)> = declared.chain(parents).collect();
         let missing = |&(scope, name): &(ScopeId, Name)| self.view(scope).derived_type(&name).is_none();
@@ -48,27 +48,27 @@ impl Resolution<'_> {
         missing.sort_unstable();
         for name in missing {
             let title = || self.tree.names.text(name).to_owned();
-            self.resolved.unseen.enter(TypeOwner::Named(name), title);
+            self.resolved.placeholder_types.intern(PlaceholderKey::Named(name), title);
         }
     }
 
     /// Creates a placeholder for the type in a TYPE IS or CLASS IS guard, if its definition was not found.
-    pub(super) fn enter_unseen_type(&mut self, scope: ScopeId, type_: &DeclaredType<Name>) {
-        if let Some(name) = name_of(type_)
+    pub(super) fn add_guard_placeholder_type(&mut self, scope: ScopeId, type_: &DeclaredType<Name>) {
+        if let Some(name) = derived_type_name(type_)
             && self.view(scope).derived_type(&name).is_none()
         {
             let title = || self.tree.names.text(name).to_owned();
-            self.resolved.unseen.enter(TypeOwner::Named(name), title);
+            self.resolved.placeholder_types.intern(PlaceholderKey::Named(name), title);
         }
     }
 
     /// Records how a reference uses the components of undeclared types, and which of its parts are parent components or
     /// type parameter inquiries.
-    pub(super) fn note_components(&mut self, scope: ScopeId, reference: &Reference, access: Access) {
+    pub(super) fn record_component_uses(&mut self, scope: ScopeId, reference: &Reference, access: Access) {
         let Some((first, rest)) = reference.parts.split_first() else { return };
         let names = &self.tree.names;
         let mut type_ = self.resolved.find(scope, first.name.name).and_then(|id| self.resolved.symbol(id).type_);
-        let mut owner = TypeOwner::Variable(first.name.name);
+        let mut owner = PlaceholderKey::Variable(first.name.name);
         for (part, left) in rest.iter().zip((0..rest.len()).rev()) {
             let (name, text) = (part.name.name, names.text(part.name.name));
             let structure = match type_.and_then(|type_| type_.derived()) {
@@ -77,7 +77,7 @@ impl Resolution<'_> {
                     let is_inquiry = |last: &&Part| matches!(names.text(last.name.name), "kind" | "len");
                     return self.resolved.inquiry_parts.extend(rest.last().filter(is_inquiry).map(part_key));
                 }
-                None => self.enter_unseen(owner),
+                None => self.add_placeholder_type(owner),
             };
             let holder = match self.resolved.member(structure, text) {
                 Member::Component(component, holder) => {
@@ -89,39 +89,39 @@ impl Resolution<'_> {
                     holder
                 }
                 Member::Doubtful(open) => {
-                    let open = match self.resolved.unseen.table(open) {
+                    let open = match self.resolved.placeholder_types.table(open) {
                         Some(_) => open,
-                        None => self.enter_unseen(TypeOwner::Extension(open)),
+                        None => self.add_placeholder_type(PlaceholderKey::Extension(open)),
                     };
-                    self.of_components.entry((open, name)).or_default().add_part(part, left == 0, access);
+                    self.component_evidence.entry((open, name)).or_default().add_part(part, left == 0, access);
                     type_ = None;
                     open
                 }
                 Member::Binding(..) | Member::Absent => return,
             };
-            owner = TypeOwner::Component(holder, name);
+            owner = PlaceholderKey::Component(holder, name);
         }
     }
 
-    fn enter_unseen(&mut self, owner: TypeOwner) -> TypeId {
+    fn add_placeholder_type(&mut self, owner: PlaceholderKey) -> TypeId {
         let names = &self.tree.names;
         let title = match owner {
-            TypeOwner::Named(name) | TypeOwner::Variable(name) => names.text(name).to_owned(),
-            TypeOwner::Extension(id) => self.resolved.derived_type(id).map_or("", |table| &table.name).to_owned(),
-            TypeOwner::Component(id, name) => {
+            PlaceholderKey::Named(name) | PlaceholderKey::Variable(name) => names.text(name).to_owned(),
+            PlaceholderKey::Extension(id) => self.resolved.derived_type(id).map_or("", |table| &table.name).to_owned(),
+            PlaceholderKey::Component(id, name) => {
                 let type_name = self.resolved.derived_type(id).map_or("", |table| &table.name);
                 format!("{type_name}%{}", names.text(name))
             }
         };
-        self.resolved.unseen.enter(owner, || title)
+        self.resolved.placeholder_types.intern(owner, || title)
     }
 
     /// Infers the components of undeclared types from their uses.
-    pub(super) fn conclude_components(&mut self) {
+    pub(super) fn infer_components(&mut self) {
         let mut components: BTreeMap<(TypeId, Name), TypeComponent> = BTreeMap::new();
-        let unseen = &self.resolved.unseen;
-        for (&(id, name), evidence) in &self.of_components {
-            let structure = unseen.find(TypeOwner::Component(id, name));
+        let unseen = &self.resolved.placeholder_types;
+        for (&(id, name), evidence) in &self.component_evidence {
+            let structure = unseen.find(PlaceholderKey::Component(id, name));
             let rank = evidence.component_rank();
             if rank == 0 && structure.is_none() && !evidence.is_procedure {
                 continue;
@@ -129,20 +129,20 @@ impl Resolution<'_> {
             let component = TypeComponent {
                 name: self.tree.names.text(name).to_owned(),
                 type_: structure.map(|id| SymbolType::plain(BaseType::Derived(id))),
-                shape: (rank > 0).then(|| Shape::of_rank(rank)),
-                properties: Properties::default(),
+                shape: (rank > 0).then(|| Shape::with_rank(rank)),
+                attributes: Properties::default(),
                 is_procedure: rank == 0 && evidence.is_procedure,
             };
             components.insert((id, name), component);
         }
         for ((id, _), component) in components {
-            self.resolved.unseen.add(id, component);
+            self.resolved.placeholder_types.add_component(id, component);
         }
     }
 }
 
 /// Returns the name of a derived type.
-fn name_of(type_: &DeclaredType<Name>) -> Option<Name> {
+fn derived_type_name(type_: &DeclaredType<Name>) -> Option<Name> {
     match type_.base {
         DeclaredBase::Derived(name) | DeclaredBase::Class(name) => Some(name),
         DeclaredBase::Known(_) | DeclaredBase::Structure(_) => None,

@@ -8,8 +8,8 @@ use super::symbol::{ScopeId, Shape, Symbol, SymbolId, SymbolKind};
 
 impl Resolution<'_> {
     /// Classifies names from their uses where their declarations are inconclusive.
-    pub(super) fn conclude(&mut self) {
-        self.conclude_components();
+    pub(super) fn classify_from_uses(&mut self) {
+        self.infer_components();
         for id in self.resolved.symbols.indices() {
             let (symbol, evidence) = (&mut self.resolved.symbols[id], self.evidence[id]);
             // A CALL of an imported function suggests that the build uses another module of the same name.
@@ -22,14 +22,14 @@ impl Resolution<'_> {
             if symbol.shape.is_some() || !is_open || is_settled {
                 continue;
             }
-            self.conclude_symbol(id);
+            self.classify_symbol(id);
         }
         self.share_undeclared_arrays();
         self.apply_save_without_list();
     }
 
     /// Makes the argument of LOC or %LOC volatile, because a Cray pointee may then change it under another name.
-    pub(super) fn note_address(&mut self, scope: ScopeId, function: Identifier, argument: &Expression) {
+    pub(super) fn record_address_taken(&mut self, scope: ScopeId, function: Identifier, argument: &Expression) {
         let is_array = |id: SymbolId| self.resolved.symbol(id).shape.is_some();
         if self.tree.names.text(function.name) == "loc"
             && !self.resolved.find(scope, function.name).is_some_and(is_array)
@@ -53,7 +53,7 @@ impl Resolution<'_> {
     /// Treats an undeclared `x(…)` as an array if another unit of the file assigns to `x(…)` or takes a section of `x`.
     /// Both units must get the name from a module or an included file that was not found.
     fn share_undeclared_arrays(&mut self) {
-        let is_unseen = |symbol: &Symbol| symbol.is_doubtful && symbol.declared.is_none();
+        let is_unseen = |symbol: &Symbol| symbol.is_doubtful && symbol.declaration_span.is_none();
         let unseen = self.resolved.symbols.iter().filter(|symbol| is_unseen(symbol));
         let shapes: FxHashMap<_, _> = unseen.filter_map(|symbol| Some((symbol.name, symbol.shape.clone()?))).collect();
         for (id, symbol) in self.resolved.symbols.iter_mut_enumerated() {
@@ -67,27 +67,28 @@ impl Resolution<'_> {
         }
     }
 
-    fn conclude_symbol(&mut self, id: SymbolId) {
+    fn classify_symbol(&mut self, id: SymbolId) {
         let evidence = self.evidence[id];
         let symbol = &self.resolved.symbols[id];
         let is_character = symbol.type_.is_some_and(|type_| type_.is_character());
         let is_associate = matches!(symbol.kind, SymbolKind::AssociateName { .. });
         let is_named_subroutine = || intrinsics::subroutine(self.tree.names.text(symbol.name)).is_some();
-        let rank = if evidence.subscripts > 0 {
-            evidence.subscripts
+        let rank = if evidence.max_subscripts > 0 {
+            evidence.max_subscripts
         } else {
             // A range after a name that is not of type CHARACTER is a section.
-            usize::from(evidence.is_ranged && !is_character && !is_associate)
+            usize::from(evidence.has_range && !is_character && !is_associate)
         };
         let kind = if rank > 0 && !evidence.is_external {
             (!is_associate).then_some(SymbolKind::Variable)
         } else if is_associate || symbol.is_result {
             None
         } else if evidence.is_called {
-            let is_intrinsic = symbol.declared.is_none() && is_named_subroutine() && !self.is_missing_import(id);
+            let is_intrinsic =
+                symbol.declaration_span.is_none() && is_named_subroutine() && !self.is_missing_import(id);
             Some(if is_intrinsic { SymbolKind::Intrinsic } else { SymbolKind::Subroutine { interface: None } })
-        } else if evidence.is_listed {
-            self.listed_kind(id)
+        } else if evidence.has_parenthesised_list {
+            self.kind_of_name_with_list(id)
         } else {
             None
         };
@@ -96,7 +97,7 @@ impl Resolution<'_> {
             symbol.kind = kind;
         }
         if rank > 0 && !evidence.is_external {
-            symbol.shape = Some(Shape::of_rank(rank));
+            symbol.shape = Some(Shape::with_rank(rank));
         }
     }
 
@@ -105,25 +106,25 @@ impl Resolution<'_> {
         let (symbol, scopes) = (self.resolved.symbol(id), &self.resolved.scopes.all);
         let chain = std::iter::successors(Some(symbol.scope), |&scope| scopes[scope].parent);
         let mut uses = chain.flat_map(|scope| &scopes[scope].uses);
-        symbol.is_doubtful && uses.any(|declared| declared.remote_of.contains_key(&symbol.name))
+        symbol.is_doubtful && uses.any(|declared| declared.remote_by_local.contains_key(&symbol.name))
     }
 
     /// Classifies a name that occurs as `x(…)` in expressions but is not known to be an array.
-    fn listed_kind(&self, id: SymbolId) -> Option<SymbolKind> {
+    fn kind_of_name_with_list(&self, id: SymbolId) -> Option<SymbolKind> {
         let evidence = self.evidence[id];
         let symbol = self.resolved.symbol(id);
         let function = Some(SymbolKind::Function { interface: None });
         if evidence.is_external {
             return function;
         }
-        if symbol.is_pointer || symbol.is_allocatable || symbol.in_common || symbol.is_saved || symbol.equivalenced {
+        if symbol.is_pointer || symbol.is_allocatable || symbol.in_common || symbol.is_saved || symbol.is_equivalenced {
             return None;
         }
         let text = self.tree.names.text(symbol.name);
         if !symbol.is_dummy && intrinsics::function(text).is_some() && !self.is_missing_import(id) {
             return Some(SymbolKind::Intrinsic);
         }
-        if symbol.declared.is_some() || self.resolved.index.has_external_function(text) {
+        if symbol.declaration_span.is_some() || self.resolved.index.has_external_function(text) {
             return function;
         }
         // Under IMPLICIT NONE, an undeclared name must come from code that was not seen.

@@ -59,7 +59,7 @@ pub(super) trait Environment<N> {
     /// Returns the lower-case text of a name.
     fn text<'a>(&'a self, name: &'a N) -> &'a str;
     /// Returns the value of a scalar integer named constant.
-    fn parameter(&self, name: &N) -> Option<i64>;
+    fn integer_parameter(&self, name: &N) -> Option<i64>;
     /// Returns the value of a scalar real named constant.
     fn real_parameter(&self, name: &N) -> Option<f64>;
     /// Returns the elements of an integer array constant of rank 1.
@@ -121,7 +121,7 @@ fn convert(expression: &Expression, names: &NameTable, depth: u32) -> Constant<N
         ExpressionKind::Binary(operations) => {
             let mut chain = Vec::with_capacity(operations.rest.len());
             for (operator, operand) in &operations.rest {
-                let Some(operation) = operation_of(*operator) else { return Constant::Unknown };
+                let Some(operation) = integer_operation(*operator) else { return Constant::Unknown };
                 chain.push((operation, convert(operand, names, depth + 1)));
             }
             Constant::Chain(Box::new(convert(&operations.first, names, depth + 1)), chain)
@@ -150,7 +150,7 @@ fn convert_arguments(function: Name, list: &ArgumentList, names: &NameTable, dep
     let dummies = dummies.map_or(&[][..], |function| function.arguments);
     let mut arguments = Vec::with_capacity(list.items.len());
     for (position, item) in list.items.iter().enumerate() {
-        let Some(dummy_position) = item.dummy(position, dummies.iter().map(|dummy| dummy.name), names) else {
+        let Some(dummy_position) = item.dummy_index(position, dummies.iter().map(|dummy| dummy.name), names) else {
             return vec![Constant::Unknown];
         };
         if dummy_position >= arguments.len() {
@@ -163,7 +163,7 @@ fn convert_arguments(function: Name, list: &ArgumentList, names: &NameTable, dep
     arguments
 }
 
-fn operation_of(operator: BinaryOperator) -> Option<IntegerOperation> {
+fn integer_operation(operator: BinaryOperator) -> Option<IntegerOperation> {
     match operator {
         BinaryOperator::Add => Some(IntegerOperation::Add),
         BinaryOperator::Subtract => Some(IntegerOperation::Subtract),
@@ -211,14 +211,14 @@ pub(super) fn evaluate<N: Clone + Eq + Hash>(constant: &Constant<N>, environment
     match constant {
         Constant::Integer(value) => Some(*value),
         Constant::Typed(literal) => literal.value,
-        Constant::Name(name) => environment.parameter(name),
+        Constant::Name(name) => environment.integer_parameter(name),
         Constant::Negate(operand) => evaluate(operand, environment)?.checked_neg(),
         Constant::Chain(first, rest) => evaluate_chain(first, rest, environment),
         Constant::Call(name, arguments) => {
             if environment.is_declared(name) {
-                return element(name, arguments, environment);
+                return evaluate_element(name, arguments, environment);
             }
-            intrinsic(intrinsics::function(environment.text(name))?, arguments, environment)
+            evaluate_intrinsic(intrinsics::function(environment.text(name))?, arguments, environment)
         }
         Constant::Array(_) | Constant::Unknown => None,
     }
@@ -298,7 +298,7 @@ pub(super) fn evaluate_elements<N: Clone + Eq + Hash>(
 }
 
 /// Evaluates an element of an array constant.
-fn element<N: Clone + Eq + Hash>(
+fn evaluate_element<N: Clone + Eq + Hash>(
     name: &N,
     arguments: &[Constant<N>],
     environment: &impl Environment<N>,
@@ -311,31 +311,31 @@ fn element<N: Clone + Eq + Hash>(
 }
 
 /// Evaluates a reference to an intrinsic function.
-fn intrinsic<N: Clone + Eq + Hash>(
+fn evaluate_intrinsic<N: Clone + Eq + Hash>(
     function: &Intrinsic,
     arguments: &[Constant<N>],
     environment: &impl Environment<N>,
 ) -> Option<i64> {
     let evaluation = function.evaluation?;
     match (evaluation, arguments) {
-        (Evaluation::Kind, [argument]) => kind(argument, environment),
-        (Evaluation::Length, [argument]) => length(argument, environment),
+        (Evaluation::Kind, [argument]) => evaluate_kind(argument, environment),
+        (Evaluation::Length, [argument]) => evaluate_length(argument, environment),
         (Evaluation::Extent | Evaluation::LowerBound | Evaluation::UpperBound, [array, dimension @ ..]) => {
-            inquire(evaluation, array, dimension, environment)
+            evaluate_array_inquiry(evaluation, array, dimension, environment)
         }
         (reduction, [array]) if reduction.is_reduction() => {
-            reduction.of_elements(&evaluate_elements(array, environment)?)
+            reduction.evaluate_reduction(&evaluate_elements(array, environment)?)
         }
         (_, arguments) if limits::exceeds!(arguments.len(), MAX_ARGUMENTS) => None,
         (Evaluation::Integer, [argument, ..]) => evaluate(argument, environment),
         (_, arguments) => {
             let values = arguments.iter().map(|argument| evaluate(argument, environment));
-            evaluation.of_scalars(&values.collect::<Option<Vec<_>>>()?)
+            evaluation.evaluate_scalars(&values.collect::<Option<Vec<_>>>()?)
         }
     }
 }
 
-fn inquire<N: Clone + Eq + Hash>(
+fn evaluate_array_inquiry<N: Clone + Eq + Hash>(
     inquiry: Evaluation,
     array: &Constant<N>,
     dimension: &[Constant<N>],
@@ -366,14 +366,14 @@ fn inquire<N: Clone + Eq + Hash>(
 }
 
 /// Evaluates the intrinsic function KIND, assuming that a kind is a number of bytes, as in the common compilers.
-fn kind<N: Clone + Eq + Hash>(argument: &Constant<N>, environment: &impl Environment<N>) -> Option<i64> {
+fn evaluate_kind<N: Clone + Eq + Hash>(argument: &Constant<N>, environment: &impl Environment<N>) -> Option<i64> {
     let (base, explicit_kind) = match argument {
         Constant::Integer(_) => (BaseType::Integer, None),
         Constant::Typed(literal) => match &literal.kind {
             Some(kind) => return evaluate(kind, environment),
             None => (literal.base, None),
         },
-        Constant::Negate(operand) => return kind(operand, environment),
+        Constant::Negate(operand) => return evaluate_kind(operand, environment),
         Constant::Name(name) => {
             let type_ = environment.type_of(name)?;
             (type_.base, type_.kind)
@@ -388,7 +388,7 @@ fn kind<N: Clone + Eq + Hash>(argument: &Constant<N>, environment: &impl Environ
     })
 }
 
-fn length<N: Clone + Eq + Hash>(argument: &Constant<N>, environment: &impl Environment<N>) -> Option<i64> {
+fn evaluate_length<N: Clone + Eq + Hash>(argument: &Constant<N>, environment: &impl Environment<N>) -> Option<i64> {
     match argument {
         Constant::Typed(literal) => literal.length,
         Constant::Name(name) => environment.type_of(name)?.length,

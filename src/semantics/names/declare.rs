@@ -6,10 +6,10 @@ use camfort_source::Span;
 use camfort_syntax::*;
 
 use super::declared::*;
-use super::entity::type_of;
+use super::entity::declared_type;
 use super::external::external_include;
 use super::interface::attach_interfaces;
-use super::scopes::{HostAssociation, ScopeKind, Scopes, Unseen};
+use super::scopes::{HostAssociation, ScopeKind, Scopes, UnseenCode};
 use super::symbol::{BaseType, ScopeId};
 
 /// The scopes of a tree with their declarations.
@@ -34,7 +34,7 @@ pub(super) struct DeclarationCollector<'t> {
 
 /// Collects the declarations of a tree.
 pub(super) fn declare(tree: &Tree) -> Declarations {
-    let scopes = Scopes::of_tree(tree);
+    let scopes = Scopes::from_tree(tree);
     let mut collector =
         DeclarationCollector { tree, scopes, types: Vec::new(), open_generic: Vec::new(), last_enumerator: None };
     for id in tree.statements.indices() {
@@ -43,7 +43,7 @@ pub(super) fn declare(tree: &Tree) -> Declarations {
     collector.mark_missing_includes();
     collector.mark_missing_host();
     collector.finish_types();
-    collector.type_implicitly();
+    collector.apply_implicit_types();
     attach_interfaces(tree, &mut collector.scopes);
     Declarations { scopes: collector.scopes, types: collector.types }
 }
@@ -63,7 +63,7 @@ impl DeclarationCollector<'_> {
         }
         for (id, unit) in tree.units.iter_enumerated() {
             if unit.parent.is_none() && matches!(unit.kind, UnitKind::Subroutine | UnitKind::Function) {
-                self.scopes.get_mut(Scopes::of_unit(id)).note_unseen(Unseen::Anything);
+                self.scopes.get_mut(Scopes::for_unit(id)).record_unseen_code(UnseenCode::Anything);
             }
         }
     }
@@ -71,21 +71,23 @@ impl DeclarationCollector<'_> {
     fn statement(&mut self, id: StatementId) {
         let tree = self.tree;
         let statement = &tree.statements[id];
-        let scope = self.scopes.of_statement[id];
+        let scope = self.scopes.by_statement[id];
         if let Some(name) = statement.construct_name {
             let unit = self.scopes.unit_scope(scope);
-            if self.scopes.get(unit).declared(name.name).is_none() {
-                self.touch(unit, name).kind = DeclaredKind::ConstructName;
+            if self.scopes.get(unit).declaration(name.name).is_none() {
+                self.declaration_mut(unit, name).kind = DeclaredKind::ConstructName;
             }
         }
         use StatementKind as Kind;
         match &statement.kind {
-            Kind::Module(name) | Kind::Submodule { name, .. } => self.touch(scope, *name).kind = DeclaredKind::Module,
+            Kind::Module(name) | Kind::Submodule { name, .. } => {
+                self.declaration_mut(scope, *name).kind = DeclaredKind::Module
+            }
             Kind::Subroutine(subprogram) => self.subprogram(scope, subprogram, false),
             Kind::Function(subprogram) => self.subprogram(scope, subprogram, true),
             Kind::Entry { name, dummies, suffix } => self.entry(scope, *name, dummies, suffix),
             Kind::ModuleProcedure { names, .. } => self.module_procedure(id, scope, names),
-            Kind::Use { module, only: has_only, items, .. } => self.use_statement(id, scope, *module, *has_only, items),
+            Kind::Use { module, has_only, items, .. } => self.use_statement(id, scope, *module, *has_only, items),
             Kind::Import { mode, names } => self.import(scope, *mode, names),
             Kind::Implicit(rule) => self.implicit(scope, rule),
             Kind::TypeDeclaration(declaration) => self.type_declaration(scope, declaration),
@@ -106,7 +108,7 @@ impl DeclarationCollector<'_> {
             Kind::Equivalence(sets) => self.equivalence(scope, sets),
             Kind::Namelist(groups) => self.namelist(scope, groups),
             Kind::Interface { generic, .. } => self.interface(scope, generic.as_ref()),
-            Kind::End { of: Some(EndOf::Interface), .. } => {
+            Kind::End { kind: Some(EndKind::Interface), .. } => {
                 self.open_generic.pop();
             }
             Kind::DerivedType { attributes, name, parameters } => {
@@ -118,7 +120,7 @@ impl DeclarationCollector<'_> {
                     name: binding.name.name,
                     target: interface.is_none().then(|| binding.target.unwrap_or(binding.name).name),
                     specifics: Vec::new(),
-                    passed: passing.clone(),
+                    passed_object: passing.clone(),
                     is_final: false,
                 });
                 self.scopes.get_mut(scope).bindings.extend(bindings);
@@ -131,15 +133,15 @@ impl DeclarationCollector<'_> {
             Kind::CrayPointer(pairs) => self.cray_pointers(scope, pairs),
             Kind::Assignment { target, .. } => self.assignment(id, scope, target),
             Kind::Unparsed(_) => {
-                self.unseen(scope);
-                self.unseen_procedure(id, scope);
+                self.unparsed_statement(scope);
+                self.unparsed_procedure(id, scope);
             }
             // Neither its declarations nor the names that an instantiation introduces are known.
             Kind::MacroStatement(_)
             | Kind::Template { .. }
             | Kind::Require(_)
             | Kind::Instantiate(_)
-            | Kind::Deferred(_) => self.unseen(scope),
+            | Kind::Deferred(_) => self.unparsed_statement(scope),
             // These declare nothing that is visible outside them.
             Kind::Program(_)
             | Kind::BlockData(_)
@@ -188,65 +190,65 @@ impl DeclarationCollector<'_> {
             | Kind::Associate(_)
             | Kind::Block
             | Kind::Critical(_)
-            | Kind::ChangeTeam { .. } => self.execute(scope),
+            | Kind::ChangeTeam { .. } => self.mark_execution_part(scope),
         }
     }
 
     /// Returns the declaration of a name in a scope, creating it if necessary.
-    pub(super) fn touch(&mut self, scope: ScopeId, name: Identifier) -> &mut Declared<Name> {
+    pub(super) fn declaration_mut(&mut self, scope: ScopeId, name: Identifier) -> &mut Declared<Name> {
         let declared = self.scopes.get_mut(scope).declare(name.name, Some(name.span));
-        declared.declared.get_or_insert(name.span);
+        declared.location.get_or_insert(name.span);
         declared
     }
 
-    fn execute(&mut self, scope: ScopeId) {
+    fn mark_execution_part(&mut self, scope: ScopeId) {
         let unit = self.scopes.unit_scope(scope);
-        self.scopes.get_mut(unit).in_execution = true;
+        self.scopes.get_mut(unit).in_execution_part = true;
     }
 
     /// Handles an unparsed statement. If it precedes the first executable statement, it is assumed to declare unknown
     /// names.
-    fn unseen(&mut self, scope: ScopeId) {
+    fn unparsed_statement(&mut self, scope: ScopeId) {
         if matches!(self.scopes.get(scope).kind, ScopeKind::Type(_)) {
-            self.scopes.get_mut(scope).note_unseen(Unseen::Anything);
+            self.scopes.get_mut(scope).record_unseen_code(UnseenCode::Anything);
             return;
         }
         let unit = self.scopes.unit_scope(scope);
         let unit = self.scopes.get_mut(unit);
-        if !unit.in_execution {
-            unit.note_unseen(Unseen::Anything);
+        if !unit.in_execution_part {
+            unit.record_unseen_code(UnseenCode::Anything);
         }
     }
 
     /// Handles an unparsed statement that opens a procedure. The host then contains a procedure of unknown name.
-    fn unseen_procedure(&mut self, id: StatementId, scope: ScopeId) {
+    fn unparsed_procedure(&mut self, id: StatementId, scope: ScopeId) {
         let ScopeKind::Unit(unit) = self.scopes.get(scope).kind else { return };
         if self.tree.units[unit].opening != Some(id) {
             return;
         }
         if let Some(host) = self.scopes.get(scope).parent {
-            self.scopes.get_mut(host).note_unseen(Unseen::Anything);
+            self.scopes.get_mut(host).record_unseen_code(UnseenCode::Anything);
         }
     }
 
     fn subprogram(&mut self, scope: ScopeId, subprogram: &Subprogram, is_function: bool) {
         self.dummies(scope, &subprogram.dummies);
         let names = &self.tree.names;
-        let type_ = subprogram.result_type.as_ref().map(|spec| type_of(spec, subprogram.length.as_ref(), names));
+        let type_ = subprogram.result_type.as_ref().map(|spec| declared_type(spec, subprogram.length.as_ref(), names));
         if is_function {
             let result = subprogram.suffix.result.unwrap_or(subprogram.name);
-            let variable = self.touch(scope, result);
-            variable.properties.result = true;
+            let variable = self.declaration_mut(scope, result);
+            variable.attributes.result = true;
             variable.type_ = type_;
         }
         let is_contained = self.scopes.get(scope).parent.is_some();
         if !is_contained && (!is_function || subprogram.suffix.result.is_some()) {
-            let procedure = self.touch(scope, subprogram.name);
+            let procedure = self.declaration_mut(scope, subprogram.name);
             procedure.kind = procedure_kind(is_function);
         }
         if let Some(host) = self.scopes.get(scope).parent {
             self.declare_procedure(host, subprogram.name, is_function);
-            if let Some(generic) = self.generic_at(host).filter(|_| self.is_interface_body(scope)) {
+            if let Some(generic) = self.open_generic_name(host).filter(|_| self.is_interface_body(scope)) {
                 self.add_specifics(host, generic, std::iter::once(subprogram.name.name));
             }
         }
@@ -260,7 +262,7 @@ impl DeclarationCollector<'_> {
     /// Declares a contained procedure or interface body in its host. A generic interface of the same name takes
     /// precedence.
     fn declare_procedure(&mut self, host: ScopeId, name: Identifier, is_function: bool) {
-        let outer = self.touch(host, name);
+        let outer = self.declaration_mut(host, name);
         if !matches!(outer.kind, DeclaredKind::Generic(..) | DeclaredKind::DerivedType(_)) {
             outer.kind = procedure_kind(is_function);
         }
@@ -269,7 +271,7 @@ impl DeclarationCollector<'_> {
     fn dummies(&mut self, scope: ScopeId, dummies: &[DummyArgument]) {
         for dummy in dummies {
             if let DummyArgument::Name(name) = dummy {
-                self.touch(scope, *name).properties.dummy = true;
+                self.declaration_mut(scope, *name).attributes.dummy = true;
             }
         }
     }
@@ -280,7 +282,7 @@ impl DeclarationCollector<'_> {
         let is_function = self.tree.units[unit].kind == UnitKind::Function;
         let host = self.scopes.get(scope).parent;
         if is_function {
-            self.touch(scope, suffix.result.unwrap_or(name)).properties.result = true;
+            self.declaration_mut(scope, suffix.result.unwrap_or(name)).attributes.result = true;
         }
         if let Some(host) = host {
             self.declare_procedure(host, name, is_function);
@@ -322,14 +324,14 @@ impl DeclarationCollector<'_> {
     fn interface(&mut self, scope: ScopeId, generic: Option<&GenericSpec>) {
         let name = generic.map(GenericSpec::identifier);
         if let Some(name) = name {
-            self.touch(scope, name);
+            self.declaration_mut(scope, name);
             self.add_specifics(scope, name.name, std::iter::empty());
         }
         self.open_generic.push((scope, name.map(|name| name.name)));
     }
 
     /// Returns the generic name of the interface block that is open in a scope.
-    fn generic_at(&self, scope: ScopeId) -> Option<Name> {
+    fn open_generic_name(&self, scope: ScopeId) -> Option<Name> {
         self.open_generic.last().filter(|(interface_scope, _)| *interface_scope == scope).and_then(|(_, name)| *name)
     }
 
@@ -341,13 +343,13 @@ impl DeclarationCollector<'_> {
                 name: name.name,
                 target: None,
                 specifics,
-                passed: PassedObject::First,
+                passed_object: PassedObject::First,
                 is_final: false,
             };
             self.scopes.get_mut(scope).bindings.push(binding);
             return;
         }
-        self.touch(scope, name);
+        self.declaration_mut(scope, name);
         self.add_specifics(scope, name.name, targets.iter().map(|target| target.name));
         self.access_attributes(scope, name.name, attributes);
     }
@@ -357,7 +359,7 @@ impl DeclarationCollector<'_> {
             name: procedure.name,
             target: Some(procedure.name),
             specifics: Vec::new(),
-            passed: PassedObject::First,
+            passed_object: PassedObject::First,
             is_final: true,
         });
         self.scopes.get_mut(scope).bindings.extend(bindings);
@@ -374,19 +376,19 @@ impl DeclarationCollector<'_> {
         let mut declared = DeclaredUse {
             module: module.name,
             only: has_only,
-            remote_of: Default::default(),
+            remote_by_local: Default::default(),
             renamed: Default::default(),
-            place: (id, module.span),
+            location: (id, module.span),
         };
         for item in items {
             let local = item.local.identifier();
             match item.remote.as_ref().map(GenericSpec::identifier) {
                 Some(remote) => {
-                    declared.remote_of.insert(local.name, remote.name);
+                    declared.remote_by_local.insert(local.name, remote.name);
                     declared.renamed.insert(remote.name);
                 }
                 None => {
-                    declared.remote_of.insert(local.name, local.name);
+                    declared.remote_by_local.insert(local.name, local.name);
                 }
             }
         }
@@ -417,12 +419,12 @@ impl DeclarationCollector<'_> {
             ImplicitRule::None(list) => {
                 // `implicit none (external)` leaves the types of variables implicit.
                 let types = list.is_empty() || list.iter().any(|item| names.text(item.name) == "type");
-                rules.none |= types;
+                rules.has_implicit_none |= types;
             }
             ImplicitRule::Types(types) => {
                 for (spec, ranges) in types {
-                    let type_ = type_of(spec, None, names);
-                    rules.letters.extend(ranges.iter().map(|&(from, to)| (from, to, type_.clone())));
+                    let type_ = declared_type(spec, None, names);
+                    rules.letter_ranges.extend(ranges.iter().map(|&(from, to)| (from, to, type_.clone())));
                 }
             }
         }
@@ -442,10 +444,10 @@ impl DeclarationCollector<'_> {
         let Some(inner) = self.add_type(id, Some(name.name), parent) else { return };
         let index = self.types.len() as u32 - 1;
         self.access_attributes(scope, name.name, attributes);
-        let declared = self.touch(scope, name);
+        let declared = self.declaration_mut(scope, name);
         declared.kind = DeclaredKind::DerivedType(index);
         for parameter in parameters {
-            self.touch(inner, *parameter);
+            self.declaration_mut(inner, *parameter);
         }
     }
 
@@ -453,7 +455,7 @@ impl DeclarationCollector<'_> {
     /// its components.
     fn add_type(&mut self, id: StatementId, name: Option<Name>, parent: Option<Name>) -> Option<ScopeId> {
         let construct = self.tree.construct_of.get(id).copied().flatten()?;
-        let inner = self.scopes.of_construct.get(construct).copied().flatten()?;
+        let inner = self.scopes.by_construct.get(construct).copied().flatten()?;
         self.types.push((inner, name, parent));
         Some(inner)
     }
@@ -470,7 +472,7 @@ impl DeclarationCollector<'_> {
             {
                 outer = parent;
             }
-            self.touch(outer, name).kind = DeclaredKind::DerivedType(index);
+            self.declaration_mut(outer, name).kind = DeclaredKind::DerivedType(index);
         }
         for entity in entities {
             let type_ = DeclaredType { base: DeclaredBase::Structure(index), kind: None, length: None };
@@ -483,17 +485,17 @@ impl DeclarationCollector<'_> {
     fn assignment(&mut self, id: StatementId, scope: ScopeId, target: &Reference) {
         let current = self.scopes.get(scope);
         let may_define = current.is_unit()
-            && !current.in_execution
+            && !current.in_execution_part
             && is_statement_function_form(target)
-            && target.parts.first().and_then(|part| current.declared(part.name.name)).is_none_or(|declared| {
-                let properties = &declared.properties;
+            && target.parts.first().and_then(|part| current.declaration(part.name.name)).is_none_or(|declared| {
+                let properties = &declared.attributes;
                 let is_object = properties.dummy || properties.result || properties.in_common;
                 declared.shape.is_none() && !is_object && matches!(declared.kind, DeclaredKind::Data)
             });
         if may_define {
             self.scopes.get_mut(scope).statement_functions.push(id);
         } else {
-            self.execute(scope);
+            self.mark_execution_part(scope);
         }
     }
 
@@ -510,11 +512,11 @@ impl DeclarationCollector<'_> {
         for (span, file) in missing {
             let after = starts.partition_point(|&(start, _)| start < span.start);
             let Some(&(_, before)) = after.checked_sub(1).and_then(|index| starts.get(index)) else { continue };
-            let scope = self.scopes.unit_scope(self.scopes.of_statement[before]);
-            let unseen = external_include(file).map_or(Unseen::Anything, |external| {
-                if external.declares_anything() { Unseen::Anything } else { Unseen::Library(external) }
+            let scope = self.scopes.unit_scope(self.scopes.by_statement[before]);
+            let unseen = external_include(file).map_or(UnseenCode::Anything, |external| {
+                if external.may_declare_anything() { UnseenCode::Anything } else { UnseenCode::Library(external) }
             });
-            self.scopes.get_mut(scope).note_unseen(unseen);
+            self.scopes.get_mut(scope).record_unseen_code(unseen);
         }
     }
 
@@ -528,7 +530,7 @@ impl DeclarationCollector<'_> {
     }
 
     /// Assigns the implicit type to declared data objects that have no type.
-    fn type_implicitly(&mut self) {
+    fn apply_implicit_types(&mut self) {
         for id in self.scopes.all.indices() {
             for index in 0..self.scopes.get(id).symbols.len() {
                 let declared = &self.scopes.get(id).symbols[index];
@@ -555,11 +557,11 @@ pub(super) fn implicit_type(
     while let Some(id) = next_scope {
         let current = scopes.get(id);
         let rules = &current.implicit;
-        let matching_rule = rules.letters.iter().rev().find(|(from, to, _)| (*from..=*to).contains(&letter));
+        let matching_rule = rules.letter_ranges.iter().rev().find(|(from, to, _)| (*from..=*to).contains(&letter));
         if let Some((_, _, type_)) = matching_rule {
             return Some(type_.clone());
         }
-        if rules.none {
+        if rules.has_implicit_none {
             return None;
         }
         // An interface body has no host association, and so no implicit typing from its host.
@@ -601,5 +603,5 @@ fn passed_object(attributes: &[Attribute]) -> PassedObject<Name> {
             return PassedObject::Named(name.name);
         }
     }
-    if attributes.contains(&Attribute::NoPass) { PassedObject::Nowhere } else { PassedObject::First }
+    if attributes.contains(&Attribute::NoPass) { PassedObject::NoPass } else { PassedObject::First }
 }

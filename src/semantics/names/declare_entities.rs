@@ -7,32 +7,32 @@ use camfort_syntax::*;
 use super::constant::Constant;
 use super::declare::DeclarationCollector;
 use super::declared::*;
-use super::entity::{shape_of, type_of};
+use super::entity::{declared_shape, declared_type};
 use super::symbol::{BaseType, ScopeId};
 
 impl DeclarationCollector<'_> {
     pub(super) fn type_declaration(&mut self, scope: ScopeId, declaration: &TypeDeclaration) {
         for entity in &declaration.entities {
-            let type_ = type_of(&declaration.type_spec, entity.length.as_ref(), &self.tree.names);
+            let type_ = declared_type(&declaration.type_spec, entity.length.as_ref(), &self.tree.names);
             self.attributes(scope, entity.name, &declaration.attributes);
             let declared = self.entity_shape(scope, entity);
             declared.type_ = Some(type_);
-            self.initial(scope, entity, declaration.attributes.contains(&Attribute::Parameter));
+            self.record_initial_value(scope, entity, declaration.attributes.contains(&Attribute::Parameter));
         }
     }
 
     /// Records the value of a named constant, or the initial value of a variable.
-    fn initial(&mut self, scope: ScopeId, entity: &Entity, is_parameter: bool) {
+    fn record_initial_value(&mut self, scope: ScopeId, entity: &Entity, is_parameter: bool) {
         let value = match entity.initial.as_deref() {
             Some(Initializer::Value(value)) if is_parameter => self.constant_value(value),
             Some(_) if !is_parameter => {
-                self.touch(scope, entity.name).properties.saved = true;
+                self.declaration_mut(scope, entity.name).attributes.saved = true;
                 return;
             }
             _ if is_parameter => Constant::Unknown,
             _ => return,
         };
-        self.touch(scope, entity.name).kind = DeclaredKind::Parameter(value);
+        self.declaration_mut(scope, entity.name).kind = DeclaredKind::Parameter(value);
     }
 
     /// Returns the value of a named constant. The value is unknown if it is the default of a macro, or if the project
@@ -47,8 +47,8 @@ impl DeclarationCollector<'_> {
 
     /// Declares an entity, with the array specification that follows its name, if any: `(10)` in `a(10)`.
     pub(super) fn entity_shape(&mut self, scope: ScopeId, entity: &Entity) -> &mut Declared<Name> {
-        let shape = entity.shape.as_ref().map(|shape| shape_of(shape, &self.tree.names));
-        let declared = self.touch(scope, entity.name);
+        let shape = entity.shape.as_ref().map(|shape| declared_shape(shape, &self.tree.names));
+        let declared = self.declaration_mut(scope, entity.name);
         if shape.is_some() {
             declared.shape = shape;
         }
@@ -67,7 +67,7 @@ impl DeclarationCollector<'_> {
             if !is_private && *attribute != Attribute::Public {
                 continue;
             }
-            self.scopes.get_mut(scope).access.private.insert(name, is_private);
+            self.scopes.get_mut(scope).access.is_private_by_name.insert(name, is_private);
         }
     }
 
@@ -77,8 +77,8 @@ impl DeclarationCollector<'_> {
             self.access_attributes(scope, name.name, std::slice::from_ref(attribute));
             return;
         }
-        let declared = self.touch(scope, name);
-        let properties = &mut declared.properties;
+        let declared = self.declaration_mut(scope, name);
+        let properties = &mut declared.attributes;
         match attribute {
             Attribute::Allocatable => properties.allocatable = true,
             Attribute::Pointer => {
@@ -95,7 +95,7 @@ impl DeclarationCollector<'_> {
             Attribute::Save | Attribute::Static => properties.saved = true,
             // Any C function may change a variable with BIND (Fortran 2023, 18.9.1).
             Attribute::Volatile | Attribute::Asynchronous | Attribute::Bind(_) => properties.volatile = true,
-            Attribute::Dimension(shape) => declared.shape = Some(shape_of(shape, names)),
+            Attribute::Dimension(shape) => declared.shape = Some(declared_shape(shape, names)),
             Attribute::Rank(rank) => {
                 declared.shape =
                     Some(DeclaredShape { dimensions: Vec::new(), rank: Constant::from_expression(rank, names) });
@@ -157,13 +157,13 @@ impl DeclarationCollector<'_> {
         entities: &[Entity],
     ) {
         let type_ = match interface {
-            Some(TypeSpecOrName::Type(spec)) => Some(type_of(spec, None, &self.tree.names)),
+            Some(TypeSpecOrName::Type(spec)) => Some(declared_type(spec, None, &self.tree.names)),
             _ => None,
         };
         for entity in entities {
             self.attributes(scope, entity.name, attributes);
-            let declared = self.touch(scope, entity.name);
-            let is_pointer = declared.properties.pointer;
+            let declared = self.declaration_mut(scope, entity.name);
+            let is_pointer = declared.attributes.pointer;
             declared.kind = if is_pointer { DeclaredKind::ProcedurePointer } else { DeclaredKind::External };
             declared.type_.clone_from(&type_);
         }
@@ -172,26 +172,26 @@ impl DeclarationCollector<'_> {
     pub(super) fn parameters(&mut self, scope: ScopeId, values: &[(Identifier, Expression)]) {
         for (name, value) in values {
             let value = self.constant_value(value);
-            self.touch(scope, *name).kind = DeclaredKind::Parameter(value);
+            self.declaration_mut(scope, *name).kind = DeclaredKind::Parameter(value);
         }
     }
 
     pub(super) fn common(&mut self, scope: ScopeId, groups: &[NamedGroup]) {
         for entity in groups.iter().flat_map(|group| &group.entities) {
-            self.entity_shape(scope, entity).properties.in_common = true;
+            self.entity_shape(scope, entity).attributes.in_common = true;
         }
     }
 
     pub(super) fn equivalence(&mut self, scope: ScopeId, sets: &[EquivalenceSet]) {
         for part in sets.iter().flatten().filter_map(|reference| reference.parts.first()) {
-            self.touch(scope, part.name).properties.equivalenced = true;
+            self.declaration_mut(scope, part.name).attributes.equivalenced = true;
         }
     }
 
     /// Declares the names of namelist groups.
     pub(super) fn namelist(&mut self, scope: ScopeId, groups: &[NamedGroup]) {
         for name in groups.iter().filter_map(|group| group.name) {
-            self.touch(scope, name).kind = DeclaredKind::Namelist;
+            self.declaration_mut(scope, name).kind = DeclaredKind::Namelist;
         }
     }
 
@@ -205,7 +205,7 @@ impl DeclarationCollector<'_> {
                 }
                 (None, None) => Constant::Integer(0),
             };
-            let declared = self.touch(scope, *name);
+            let declared = self.declaration_mut(scope, *name);
             declared.kind = DeclaredKind::Parameter(value);
             declared.type_ = Some(DeclaredType::plain(BaseType::Integer));
             self.last_enumerator = Some(name.name);
@@ -214,8 +214,8 @@ impl DeclarationCollector<'_> {
 
     pub(super) fn cray_pointers(&mut self, scope: ScopeId, pairs: &[CrayPointer]) {
         for pair in pairs {
-            self.touch(scope, pair.pointer).type_ = Some(DeclaredType::plain(BaseType::Integer));
-            self.entity_shape(scope, &pair.pointee).properties.equivalenced = true;
+            self.declaration_mut(scope, pair.pointer).type_ = Some(DeclaredType::plain(BaseType::Integer));
+            self.entity_shape(scope, &pair.pointee).attributes.equivalenced = true;
         }
     }
 }

@@ -26,9 +26,9 @@ pub struct Declared<N> {
     /// The entity's shape, if it is an array.
     pub shape: Option<DeclaredShape<N>>,
     /// The entity's attributes.
-    pub properties: Properties,
+    pub attributes: Properties,
     /// The location of the declaration, or `None` in a module summary.
-    pub declared: Option<Span>,
+    pub location: Option<Span>,
 }
 
 /// The kind of entity that a name declares.
@@ -137,7 +137,7 @@ pub struct DeclaredInterface<N> {
     /// Whether this is an interface body for an external procedure that the linker finds by its Fortran name.
     pub is_external: bool,
     /// Whether this is the interface body of a procedure with BIND(C).
-    pub is_bound: bool,
+    pub is_bind_c: bool,
 }
 
 /// A type-bound procedure (R748), a generic binding or a final procedure.
@@ -150,7 +150,7 @@ pub struct DeclaredBinding<N> {
     /// The specific bindings of a generic binding; otherwise empty.
     pub specifics: Vec<N>,
     /// The passed-object dummy argument.
-    pub passed: PassedObject<N>,
+    pub passed_object: PassedObject<N>,
     /// Whether this is a final procedure (R753). Its name is not a member of the type.
     pub is_final: bool,
 }
@@ -163,23 +163,23 @@ pub enum PassedObject<N> {
     /// The object is passed as the dummy argument with this name: `pass(name)`.
     Named(N),
     /// The object is not passed (NOPASS).
-    Nowhere,
+    NoPass,
 }
 
 impl<N> DeclaredBinding<N> {
     /// Returns the binding with `to` applied to each name.
     pub fn map<M>(&self, to: &impl Fn(&N) -> Option<M>) -> Option<DeclaredBinding<M>> {
-        let passed_object = match &self.passed {
+        let passed_object = match &self.passed_object {
             PassedObject::First => PassedObject::First,
             PassedObject::Named(name) => PassedObject::Named(to(name)?),
-            PassedObject::Nowhere => PassedObject::Nowhere,
+            PassedObject::NoPass => PassedObject::NoPass,
         };
         let specifics = self.specifics.iter().filter_map(to).collect();
         Some(DeclaredBinding {
             name: to(&self.name)?,
             target: self.target.as_ref().and_then(to),
             specifics,
-            passed: passed_object,
+            passed_object,
             is_final: self.is_final,
         })
     }
@@ -197,7 +197,7 @@ pub struct DeclaredDerivedType<N> {
     /// The type's specific and generic bindings.
     pub bindings: Vec<DeclaredBinding<N>>,
     /// Whether the definition contains an unparsed statement, so the type may have further components.
-    pub is_open: bool,
+    pub is_incomplete: bool,
 }
 
 /// A USE statement.
@@ -208,20 +208,20 @@ pub struct DeclaredUse<N: Eq + Hash> {
     /// Whether the statement has an ONLY list.
     pub only: bool,
     /// A map from the local name of each listed item to its name in the module.
-    pub remote_of: FxHashMap<N, N>,
+    pub remote_by_local: FxHashMap<N, N>,
     /// The names that this statement renames, and which are therefore not visible under their original names.
     pub renamed: FxHashSet<N>,
     /// The id of the USE statement (0 in a module summary), and the span of the module's name in it.
-    pub place: (StatementId, Span),
+    pub location: (StatementId, Span),
 }
 
 impl<N: Clone + Eq + Hash> DeclaredUse<N> {
     /// Returns the name that `local` has in the used module, or `None` if this statement does not import it.
-    pub fn remote<'a, Q: Eq + Hash + ?Sized>(&'a self, local: &'a Q) -> Option<&'a Q>
+    pub fn remote_name<'a, Q: Eq + Hash + ?Sized>(&'a self, local: &'a Q) -> Option<&'a Q>
     where
         N: Borrow<Q>,
     {
-        match self.remote_of.get(local) {
+        match self.remote_by_local.get(local) {
             Some(remote) => Some(remote.borrow()),
             None if self.only || self.renamed.contains(local) => None,
             None => Some(local),
@@ -231,13 +231,13 @@ impl<N: Clone + Eq + Hash> DeclaredUse<N> {
 
 impl DeclaredUse<String> {
     /// Creates a synthetic USE statement that imports all public names of a module.
-    pub fn of_all(module: String) -> Self {
+    pub fn importing_all(module: String) -> Self {
         DeclaredUse {
             module,
             only: false,
-            remote_of: Default::default(),
+            remote_by_local: Default::default(),
             renamed: Default::default(),
-            place: (StatementId::default(), Span::default()),
+            location: (StatementId::default(), Span::default()),
         }
     }
 }
@@ -248,12 +248,12 @@ pub struct Accessibility<N: Eq + Hash> {
     /// Whether the module has a PRIVATE statement without a list.
     pub default_private: bool,
     /// For each name that is explicitly declared PUBLIC or PRIVATE, whether it is PRIVATE.
-    pub private: FxHashMap<N, bool>,
+    pub is_private_by_name: FxHashMap<N, bool>,
 }
 
 impl<N: Eq + Hash> Default for Accessibility<N> {
     fn default() -> Self {
-        Accessibility { default_private: false, private: FxHashMap::default() }
+        Accessibility { default_private: false, is_private_by_name: FxHashMap::default() }
     }
 }
 
@@ -263,7 +263,7 @@ impl<N: Eq + Hash> Accessibility<N> {
     where
         N: Borrow<Q>,
     {
-        !self.private.get(name).copied().unwrap_or(self.default_private)
+        !self.is_private_by_name.get(name).copied().unwrap_or(self.default_private)
     }
 }
 
@@ -285,12 +285,12 @@ pub struct ModuleSummary {
     pub symbols: Vec<Declared<String>>,
     /// Indices into `symbols`, in the order in which statements mention them. A name's declaration is complete at its
     /// last mention.
-    pub order: Vec<u32>,
+    pub mention_order: Vec<u32>,
     /// The derived types that the module defines.
     pub types: Vec<DeclaredDerivedType<String>>,
     /// Whether the module may declare more names, because a statement could not be parsed or an include file is
     /// missing.
-    pub is_open: bool,
+    pub is_incomplete: bool,
     /// A hash of the module's statements. Copies of a module in several files have the same hash.
     pub fingerprint: u64,
     /// Whether the summary combines several preprocessor configurations. Otherwise it describes the primary
@@ -316,7 +316,14 @@ impl<N: Clone> Declared<N> {
     /// Creates a declaration that has only a name.
     pub fn new(name: N, declared: Option<Span>) -> Self {
         let properties = Properties::default();
-        Declared { name, kind: DeclaredKind::Data, type_: None, shape: None, properties, declared }
+        Declared {
+            name,
+            kind: DeclaredKind::Data,
+            type_: None,
+            shape: None,
+            attributes: properties,
+            location: declared,
+        }
     }
 
     /// Returns the declaration under the new `name`, with `to` applied to the names inside it, and without its
@@ -348,8 +355,8 @@ impl<N: Clone> Declared<N> {
             kind,
             type_: self.type_.as_ref().map(|type_| type_.map(to)),
             shape: self.shape.as_ref().map(|shape| shape.map(to)),
-            properties: self.properties,
-            declared: None,
+            attributes: self.attributes,
+            location: None,
         }
     }
 }
@@ -400,7 +407,7 @@ impl<N: Clone> DeclaredInterface<N> {
             is_elemental: self.is_elemental,
             is_pure: self.is_pure,
             is_external: self.is_external,
-            is_bound: self.is_bound,
+            is_bind_c: self.is_bind_c,
         }
     }
 }
@@ -416,7 +423,7 @@ impl<N: Clone> DeclaredDerivedType<N> {
                 .filter_map(|component| to(&component.name).map(|name| component.map(name, to)))
                 .collect(),
             bindings: self.bindings.iter().filter_map(|binding| binding.map(to)).collect(),
-            is_open: self.is_open,
+            is_incomplete: self.is_incomplete,
         }
     }
 }
@@ -426,8 +433,8 @@ pub fn use_as_text(declared: &DeclaredUse<Name>, text: &impl Fn(&Name) -> String
     DeclaredUse {
         module: text(&declared.module),
         only: declared.only,
-        remote_of: declared.remote_of.iter().map(|(local, remote)| (text(local), text(remote))).collect(),
+        remote_by_local: declared.remote_by_local.iter().map(|(local, remote)| (text(local), text(remote))).collect(),
         renamed: declared.renamed.iter().map(text).collect(),
-        place: (StatementId::default(), Span::default()),
+        location: (StatementId::default(), Span::default()),
     }
 }

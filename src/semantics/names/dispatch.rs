@@ -15,7 +15,7 @@ const MAX_ANCESTORS: usize = 256;
 #[derive(Clone, Debug)]
 pub struct SpecificBinding<'a> {
     /// The dummy argument that receives the object.
-    pub passed: &'a PassedObject<String>,
+    pub passed_object: &'a PassedObject<String>,
     /// The procedures that a call may invoke: the declared type's procedure, unless it is deferred, and the overriding
     /// procedures if the object is polymorphic. `None` stands for a procedure that was not found.
     pub procedures: Vec<Option<SpecificProcedure<'a>>>,
@@ -38,7 +38,7 @@ impl Resolved {
             if matches!(object.base, BaseType::Class(_)) {
                 self.add_overriders(type_, name, &mut procedures);
             }
-            Some(SpecificBinding { passed: &binding.passed, procedures })
+            Some(SpecificBinding { passed_object: &binding.passed_object, procedures })
         };
         names.into_iter().filter_map(specific).collect()
     }
@@ -47,12 +47,12 @@ impl Resolved {
     /// ids.
     pub fn is_same_type(&self, left: TypeId, right: TypeId) -> bool {
         let tables = self.derived_type(left).zip(self.derived_type(right));
-        tables.is_some_and(|(left, right)| is_same(left, right))
+        tables.is_some_and(|(left, right)| is_same_definition(left, right))
     }
 
     /// Returns whether a type is `base` or one of its extensions.
     pub fn extends(&self, type_: TypeId, base: TypeId) -> bool {
-        self.derived_type(base).is_some_and(|base| self.ancestors(type_).any(|table| is_same(table, base)))
+        self.derived_type(base).is_some_and(|base| self.ancestors(type_).any(|table| is_same_definition(table, base)))
     }
 
     /// Returns a derived type followed by its ancestors, stopping at the first type whose definition was not found.
@@ -84,7 +84,7 @@ impl Resolved {
                 && types.insert(id)
             {
                 let components = self.derived_type(id).into_iter().flat_map(|table| &table.components);
-                let owned = components.filter(|component| !component.properties.pointer && !component.is_procedure);
+                let owned = components.filter(|component| !component.attributes.pointer && !component.is_procedure);
                 pending.extend(owned.filter_map(|component| Some(component.type_?.base)));
             }
         }
@@ -127,6 +127,6 @@ impl Resolved {
     }
 }
 
-fn is_same(left: &DerivedTypeTable, right: &DerivedTypeTable) -> bool {
+fn is_same_definition(left: &DerivedTypeTable, right: &DerivedTypeTable) -> bool {
     left.name == right.name && left.module == right.module
 }

@@ -5,11 +5,11 @@ use camfort_syntax::{ExpressionKind, Name, Part, Reference, StatementId, Tree};
 use super::index::UseTarget;
 use super::resolved::{Member, Resolved};
 use super::symbol::{ScopeId, Symbol, SymbolKind};
-use super::unseen::TypeOwner;
+use super::unseen::PlaceholderKey;
 
 /// The reason why the meaning of a reference is unknown.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Doubt {
+pub struct UnknownReason {
     /// The phrase that names the unknown item in a message: `'g'` or `the type of 'g'`, with `g` spelled as in the
     /// source.
     pub subject: String,
@@ -19,43 +19,43 @@ pub struct Doubt {
 
 impl Resolved {
     /// Returns the reason why the meaning of a reference is unknown, or `None` if it is known.
-    pub fn doubt(&self, tree: &Tree, statement: StatementId, reference: &Reference) -> Option<Doubt> {
+    pub fn unknown_reason(&self, tree: &Tree, statement: StatementId, reference: &Reference) -> Option<UnknownReason> {
         let (first, rest) = reference.parts.split_first()?;
         let name = first.name.name;
         let symbol = self.symbol(self.symbol_at(statement, name)?);
         if let SymbolKind::AssociateName { statement, index, .. } = symbol.kind {
             let selector = tree.statements[statement].kind.selectors().nth(index as usize)?;
             let ExpressionKind::Reference(selector_reference) = &selector.kind else { return None };
-            return self.doubt(tree, statement, selector_reference);
+            return self.unknown_reason(tree, statement, selector_reference);
         }
         let spelling = |part: &Part| tree.spelling(statement, part.name);
         let mut path = format!("'{}'", spelling(first));
         if is_undeclared(symbol) {
-            return Some(Doubt { subject: path, modules: self.missing_modules(tree, symbol.scope, name) });
+            return Some(UnknownReason { subject: path, modules: self.missing_modules(tree, symbol.scope, name) });
         }
         let doubt_of_type = |path: &str, type_name: &str| {
             let type_name = tree.names.get(type_name);
             let modules = type_name.map(|name| self.missing_modules(tree, symbol.scope, name));
-            Some(Doubt { subject: format!("the type of {path}"), modules: modules.unwrap_or_default() })
+            Some(UnknownReason { subject: format!("the type of {path}"), modules: modules.unwrap_or_default() })
         };
-        let (mut type_, mut owner) = (symbol.type_, TypeOwner::Variable(name));
+        let (mut type_, mut owner) = (symbol.type_, PlaceholderKey::Variable(name));
         for part in rest {
             let text = tree.names.text(part.name.name);
             let declared_type = type_.and_then(|type_| type_.derived());
-            let unseen = || self.unseen.find(owner);
+            let unseen = || self.placeholder_types.find(owner);
             let Some(structure) = declared_type.or_else(unseen) else {
                 return if type_.is_none() { doubt_of_type(&path, "") } else { None };
             };
-            if let Some(table) = self.unseen.table(structure) {
+            if let Some(table) = self.placeholder_types.table(structure) {
                 return doubt_of_type(&path, &table.name);
             }
             match self.member(structure, text) {
                 Member::Component(component, holder) => {
-                    if let Some(table) = self.unseen.table(holder) {
+                    if let Some(table) = self.placeholder_types.table(holder) {
                         return doubt_of_type(&path, &table.name);
                     }
                     type_ = component.type_;
-                    owner = TypeOwner::Component(holder, part.name.name);
+                    owner = PlaceholderKey::Component(holder, part.name.name);
                 }
                 Member::Doubtful(holder) => {
                     return doubt_of_type(&path, self.derived_type(holder).map_or("", |table| &table.name));
@@ -74,17 +74,17 @@ impl Resolved {
         let mut next_scope = Some(scope);
         while let Some(id) = next_scope {
             let Some(current) = self.scopes.all.get(id) else { break };
-            for (declared, target) in current.uses.iter().zip(self.targets.get(id).into_iter().flatten()) {
-                let Some(remote) = declared.remote(&name) else { continue };
+            for (declared, target) in current.uses.iter().zip(self.use_targets.get(id).into_iter().flatten()) {
+                let Some(remote) = declared.remote_name(&name) else { continue };
                 let missing = match target {
                     UseTarget::Missing => Some(tree.names.text(declared.module)),
                     UseTarget::External(external) => {
-                        external.declares_anything().then(|| tree.names.text(declared.module))
+                        external.may_declare_anything().then(|| tree.names.text(declared.module))
                     }
                     UseTarget::Module(module) => self.index.missing_source_of(*module, tree.names.text(*remote)),
                 };
                 let Some(missing) = missing.map(str::to_owned) else { continue };
-                if declared.remote_of.contains_key(&name) {
+                if declared.remote_by_local.contains_key(&name) {
                     return vec![missing];
                 }
                 if !modules.contains(&missing) {
@@ -99,7 +99,7 @@ impl Resolved {
 
 /// Returns whether no declaration of a symbol was found.
 fn is_undeclared(symbol: &Symbol) -> bool {
-    let is_without_type = || symbol.type_.is_none() && symbol.declared.is_none() && !symbol.use_associated;
+    let is_without_type = || symbol.type_.is_none() && symbol.declaration_span.is_none() && !symbol.use_associated;
     match symbol.kind {
         SymbolKind::Variable | SymbolKind::Unknown => symbol.is_doubtful || is_without_type(),
         SymbolKind::Function { .. } | SymbolKind::Subroutine { .. } => symbol.is_doubtful,

@@ -13,7 +13,8 @@ impl Resolved {
     pub fn dump(&self, tree: &Tree) -> String {
         let mut text = String::new();
         for (scope_id, scope) in self.scopes.all.iter_enumerated() {
-            let mut symbols: Vec<&Symbol> = self.maps[scope_id].values().map(|&id| self.symbol(id)).collect();
+            let mut symbols: Vec<&Symbol> =
+                self.symbols_by_scope[scope_id].values().map(|&id| self.symbol(id)).collect();
             if symbols.is_empty() && scope.kind == ScopeKind::File {
                 continue;
             }
@@ -64,7 +65,7 @@ impl Resolved {
             (symbol.is_allocatable, "allocatable"),
             (symbol.is_target, "target"),
             (symbol.is_optional, "optional"),
-            (symbol.equivalenced, "equivalence"),
+            (symbol.is_equivalenced, "equivalence"),
         ];
         words.extend(flags.into_iter().filter(|(set, _)| *set).map(|(_, word)| word.to_owned()));
         words.extend(symbol.intent.map(|intent| format!("intent({})", format!("{intent:?}").to_lowercase())));

@@ -16,7 +16,7 @@ use super::symbol::{
 };
 
 /// Returns the type that a type specification declares. A `length` after the entity's name overrides that of the type.
-pub(super) fn type_of(spec: &TypeSpec, length: Option<&Length>, names: &NameTable) -> DeclaredType<Name> {
+pub(super) fn declared_type(spec: &TypeSpec, length: Option<&Length>, names: &NameTable) -> DeclaredType<Name> {
     match &spec.kind {
         TypeSpecKind::Intrinsic { base, kind, length: type_length } => {
             intrinsic_type(*base, kind, type_length, length, names)
@@ -26,7 +26,7 @@ pub(super) fn type_of(spec: &TypeSpec, length: Option<&Length>, names: &NameTabl
         }
         TypeSpecKind::Class(name, _) => DeclaredType { base: DeclaredBase::Class(name.name), kind: None, length: None },
         TypeSpecKind::ClassStar | TypeSpecKind::TypeStar => DeclaredType::plain(BaseType::Unlimited),
-        TypeSpecKind::TypeOfIntrinsic(inner) => type_of(inner, length, names),
+        TypeSpecKind::TypeOfIntrinsic(inner) => declared_type(inner, length, names),
         TypeSpecKind::TypeOf(_) | TypeSpecKind::ClassOf(_) | TypeSpecKind::Generic(_) | TypeSpecKind::Macro(..) => {
             DeclaredType::plain(BaseType::Unknown)
         }
@@ -76,7 +76,7 @@ fn intrinsic_type(
 }
 
 /// Returns the shape that an array specification declares.
-pub(super) fn shape_of(spec: &ArraySpec, names: &NameTable) -> DeclaredShape<Name> {
+pub(super) fn declared_shape(spec: &ArraySpec, names: &NameTable) -> DeclaredShape<Name> {
     let constant = |bound: &Expression| Constant::from_expression(bound, names);
     let lower = |bound: &Option<Expression>| Some(bound.as_ref().map_or(Constant::Integer(1), constant));
     let dimensions = spec.dimensions.iter().map(|dimension| match dimension {
@@ -84,7 +84,7 @@ pub(super) fn shape_of(spec: &ArraySpec, names: &NameTable) -> DeclaredShape<Nam
         DimensionSpec::Colon(from) => DeclaredBounds { lower: from.as_ref().map(constant), upper: None },
         DimensionSpec::Star(from) => DeclaredBounds { lower: lower(from), upper: None },
     });
-    let dimensions: Vec<_> = if spec.assumed_rank { Vec::new() } else { dimensions.collect() };
+    let dimensions: Vec<_> = if spec.is_assumed_rank { Vec::new() } else { dimensions.collect() };
     let rank = Constant::Integer(dimensions.len() as i64);
     DeclaredShape { dimensions, rank }
 }
@@ -94,7 +94,7 @@ pub(super) trait Resolver<N>: Environment<N> {
     /// Returns the derived type that a name refers to.
     fn derived_type(&self, name: &N) -> Option<TypeId>;
     /// Returns the id of a derived type, given its index among the types of the file or of the module summary.
-    fn own_type(&self, index: u32) -> TypeId;
+    fn derived_type_id(&self, index: u32) -> TypeId;
 }
 
 /// The resolved properties of a declared name.
@@ -120,9 +120,12 @@ impl EntityProperties {
 }
 
 /// Evaluates the type and shape of a declaration.
-pub(super) fn facts<N: Clone + Eq + Hash>(declared: &Declared<N>, resolver: &impl Resolver<N>) -> EntityProperties {
+pub(super) fn resolve_properties<N: Clone + Eq + Hash>(
+    declared: &Declared<N>,
+    resolver: &impl Resolver<N>,
+) -> EntityProperties {
     let mut type_ = declared.type_.as_ref().map(|type_| resolve_type(type_, resolver));
-    let mut shape = declared.shape.as_ref().map(|shape| resolve_shape(shape, &declared.properties, resolver));
+    let mut shape = declared.shape.as_ref().map(|shape| resolve_shape(shape, &declared.attributes, resolver));
     let (mut elements, mut real_value) = (None, None);
     let text = |name: &N| resolver.text(name).to_owned();
     let kind = match &declared.kind {
@@ -158,10 +161,12 @@ pub(super) fn facts<N: Clone + Eq + Hash>(declared: &Declared<N>, resolver: &imp
         DeclaredKind::ProcedurePointer => SymbolKind::ProcedurePointer,
         DeclaredKind::Generic(specifics, same_name_interface) => SymbolKind::Generic {
             specifics: specifics.iter().map(text).collect(),
-            namesake: same_name_interface.as_ref().map(|interface| Arc::new(resolve_interface(interface, resolver))),
+            namesake_interface: same_name_interface
+                .as_ref()
+                .map(|interface| Arc::new(resolve_interface(interface, resolver))),
         },
         DeclaredKind::DerivedType(index) => {
-            type_ = Some(SymbolType::plain(BaseType::Derived(resolver.own_type(*index))));
+            type_ = Some(SymbolType::plain(BaseType::Derived(resolver.derived_type_id(*index))));
             SymbolKind::DerivedType
         }
         DeclaredKind::Namelist => SymbolKind::Namelist,
@@ -186,7 +191,7 @@ pub(super) fn resolve_type<N: Clone + Eq + Hash>(type_: &DeclaredType<N>, resolv
         DeclaredBase::Known(base) => *base,
         DeclaredBase::Derived(name) => resolver.derived_type(name).map_or(BaseType::Unknown, BaseType::Derived),
         DeclaredBase::Class(name) => resolver.derived_type(name).map_or(BaseType::Unknown, BaseType::Class),
-        DeclaredBase::Structure(index) => BaseType::Derived(resolver.own_type(*index)),
+        DeclaredBase::Structure(index) => BaseType::Derived(resolver.derived_type_id(*index)),
     };
     SymbolType {
         base,
@@ -215,14 +220,15 @@ fn resolve_shape<N: Clone + Eq + Hash>(
     let has_named_bounds = (shape.dimensions.iter().zip(&bounds))
         .any(|(declared, bounds)| bounds.upper.is_some() && !matches!(declared.upper, Some(Constant::Integer(_))));
     let mut upper_bounds = shape.dimensions.iter().filter_map(|dimension| dimension.upper.as_ref());
-    let has_zero_capacity = has_named_bounds && upper_bounds.any(|upper| names_zero(upper, resolver));
+    let has_zero_capacity = has_named_bounds && upper_bounds.any(|upper| has_zero_named_constant(upper, resolver));
     Shape { rank, bounds, is_explicit, has_named_bounds, has_zero_capacity, has_placeholder_bound: false }
 }
 
 /// Returns whether a constant expression is a named constant with the value 0, or has one as an operand.
-fn names_zero<N: Clone + Eq + Hash>(constant: &Constant<N>, resolver: &impl Resolver<N>) -> bool {
+fn has_zero_named_constant<N: Clone + Eq + Hash>(constant: &Constant<N>, resolver: &impl Resolver<N>) -> bool {
     if let Constant::Chain(first, rest) = constant {
-        return names_zero(first, resolver) || rest.iter().any(|(_, operand)| names_zero(operand, resolver));
+        return has_zero_named_constant(first, resolver)
+            || rest.iter().any(|(_, operand)| has_zero_named_constant(operand, resolver));
     }
     matches!(constant, Constant::Name(_)) && evaluate(constant, resolver) == Some(0)
 }
@@ -234,15 +240,15 @@ fn resolve_interface<N: Clone + Eq + Hash>(
     let dummy = |declared: &Declared<N>| InterfaceDummy {
         name: resolver.text(&declared.name).to_owned(),
         type_: declared.type_.as_ref().map(|type_| resolve_type(type_, resolver)),
-        shape: declared.shape.as_ref().map(|shape| resolve_shape(shape, &declared.properties, resolver)),
-        properties: declared.properties,
+        shape: declared.shape.as_ref().map(|shape| resolve_shape(shape, &declared.attributes, resolver)),
+        attributes: declared.attributes,
         is_procedure: is_procedure(&declared.kind),
     };
     let alternate_return = || InterfaceDummy {
         name: "*".to_owned(),
         type_: None,
         shape: None,
-        properties: Properties { dummy: true, ..Properties::default() },
+        attributes: Properties { dummy: true, ..Properties::default() },
         is_procedure: false,
     };
     ProcedureInterface {
@@ -255,7 +261,7 @@ fn resolve_interface<N: Clone + Eq + Hash>(
         is_elemental: interface.is_elemental,
         is_pure: interface.is_pure,
         is_external: interface.is_external,
-        is_bound: interface.is_bound,
+        is_bind_c: interface.is_bind_c,
     }
 }
 
@@ -279,7 +285,7 @@ pub(super) fn resolve_derived_type<N: Clone + Eq + Hash>(
     let mut table = DerivedTypeTable {
         name: declared.name.as_ref().map_or(String::new(), |name| resolver.text(name).to_owned()),
         parent,
-        is_open: declared.is_open || (declared.parent.is_some() && parent.is_none()),
+        is_incomplete: declared.is_incomplete || (declared.parent.is_some() && parent.is_none()),
         module: module.map(str::to_owned),
         ..DerivedTypeTable::default()
     };
@@ -289,8 +295,8 @@ pub(super) fn resolve_derived_type<N: Clone + Eq + Hash>(
         table.components.push(TypeComponent {
             name,
             type_: component.type_.as_ref().map(|type_| resolve_type(type_, resolver)),
-            shape: component.shape.as_ref().map(|shape| resolve_shape(shape, &component.properties, resolver)),
-            properties: component.properties,
+            shape: component.shape.as_ref().map(|shape| resolve_shape(shape, &component.attributes, resolver)),
+            attributes: component.attributes,
             is_procedure: is_procedure(&component.kind),
         });
     }

@@ -14,13 +14,13 @@ pub(super) struct NameEvidence {
     /// Whether the name is called by a CALL statement.
     pub is_called: bool,
     /// Whether the name occurs in an expression with a parenthesised list, as in `y = f(x)`.
-    pub is_listed: bool,
+    pub has_parenthesised_list: bool,
     /// Whether the name is followed by `(a:b)`, as a substring or a section of rank 1.
-    pub is_ranged: bool,
+    pub has_range: bool,
     /// Whether the name is called, or followed by a list that cannot be a subscript list.
     pub is_procedure: bool,
     /// The largest number of subscripts among the uses that are valid only for an array, such as `x(i, j) = 1`.
-    pub subscripts: usize,
+    pub max_subscripts: usize,
 }
 
 impl NameEvidence {
@@ -50,18 +50,18 @@ impl NameEvidence {
         let is_range =
             list.items.len() == 1 && part.lists.len() == 1 && sections().any(|section| section.stride.is_none());
         if is_range {
-            self.is_ranged = true;
-        } else if access.is_of_variable() || !is_last || sections().next().is_some() {
-            self.subscripts = self.subscripts.max(list.items.len());
+            self.has_range = true;
+        } else if access.requires_variable() || !is_last || sections().next().is_some() {
+            self.max_subscripts = self.max_subscripts.max(list.items.len());
         } else {
-            self.is_listed = true;
+            self.has_parenthesised_list = true;
         }
     }
 
     /// Returns the inferred rank of an undeclared component, or 0 if no use shows that it is an array.
     pub(super) fn component_rank(&self) -> usize {
-        match self.subscripts {
-            0 => usize::from(self.is_ranged),
+        match self.max_subscripts {
+            0 => usize::from(self.has_range),
             rank => rank,
         }
     }

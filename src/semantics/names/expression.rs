@@ -44,19 +44,19 @@ impl ExpressionContext<'_> {
     pub fn text(&self, span: Span) -> String {
         let source = &self.tree.source;
         let statement = source.statements.get(self.statement.index());
-        let text = statement.and_then(|statement| source.part_of(statement, span));
+        let text = statement.and_then(|statement| source.statement_part(statement, span));
         let text = text.unwrap_or_else(|| source.texts.bytes(span).to_vec()).into_iter();
         text.filter(|byte| !byte.is_ascii_whitespace()).map(|byte| char::from(byte.to_ascii_lowercase())).collect()
     }
 
     /// Returns the value of an integer constant expression.
-    pub fn constant(&self, expression: &Expression) -> Option<i64> {
+    pub fn integer_constant(&self, expression: &Expression) -> Option<i64> {
         // A value with a kind parameter may be too large for that kind.
         if let ExpressionKind::Literal(Literal { kind: LiteralKind::Integer(Some(value)), text }) = &expression.kind
             && !self.tree.names.text(*text).contains('_')
         {
             return Some(*value);
         }
-        self.resolved.constant(self.tree, self.statement, expression)
+        self.resolved.integer_constant(self.tree, self.statement, expression)
     }
 }

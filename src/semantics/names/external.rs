@@ -3,7 +3,7 @@
 //! Their names are recognised by prefix, so that `use mpi` does not make every undeclared name in the scope doubtful
 //! (possibly imported). A library name with arguments is always a procedure, never an array.
 
-use camfort_syntax::intrinsics::{MPI, NETCDF, OPENMP};
+use camfort_syntax::intrinsics::{MPI_PREFIXES, NETCDF_PREFIXES, OPENMP_PREFIXES};
 
 use super::BaseType::{self, Character, Complex, Integer, Logical, Real};
 
@@ -21,7 +21,7 @@ pub const MPI_DATATYPES: &[(&str, BaseType, i64)] = &[
 
 /// A known module or include file that comes from the compiler or a library.
 #[derive(Debug, PartialEq, Eq)]
-pub struct External {
+pub struct ExternalLibrary {
     /// The module names. A name that ends in `*` matches every name with that prefix.
     modules: &'static [&'static str],
     /// The names of the library's include files.
@@ -30,27 +30,27 @@ pub struct External {
     prefixes: &'static [&'static str],
 }
 
-impl External {
+impl ExternalLibrary {
     /// Returns whether the library may declare this name.
     pub fn may_declare(&self, name: &str) -> bool {
         self.prefixes.iter().any(|prefix| name.starts_with(prefix))
     }
 
     /// Returns the first module name that is listed for the library.
-    pub fn module(&self) -> &'static str {
+    pub fn module_name(&self) -> &'static str {
         self.modules.first().copied().unwrap_or_default()
     }
 
     /// Returns whether the library may declare arbitrary names.
-    pub fn declares_anything(&self) -> bool {
+    pub fn may_declare_anything(&self) -> bool {
         self.prefixes.contains(&"")
     }
 }
 
 #[rustfmt::skip]
-const EXTERNALS: &[External] = &[
-    External { modules: &["iso_c_binding"], includes: &[], prefixes: &["c_"] },
-    External {
+const EXTERNAL_LIBRARIES: &[ExternalLibrary] = &[
+    ExternalLibrary { modules: &["iso_c_binding"], includes: &[], prefixes: &["c_"] },
+    ExternalLibrary {
         modules: &["iso_fortran_env"], includes: &[],
         prefixes: &[
             "int8", "int16", "int32", "int64", "real16", "real32", "real64", "real128", "input_unit", "output_unit", "error_unit",
@@ -59,24 +59,24 @@ const EXTERNALS: &[External] = &[
             "event_type", "team_type", "stat_", "current_team", "initial_team", "parent_team", "notify_type",
         ],
     },
-    External { modules: &["ieee_arithmetic", "ieee_exceptions", "ieee_features"], includes: &[], prefixes: &["ieee_"] },
-    External {
-        modules: &["mpi", "mpi_f08", "mpi_*"], includes: &["mpif.h", "mpiof.h"], prefixes: MPI,
+    ExternalLibrary { modules: &["ieee_arithmetic", "ieee_exceptions", "ieee_features"], includes: &[], prefixes: &["ieee_"] },
+    ExternalLibrary {
+        modules: &["mpi", "mpi_f08", "mpi_*"], includes: &["mpif.h", "mpiof.h"], prefixes: MPI_PREFIXES,
     },
-    External { modules: &["omp_lib", "omp_lib_kinds"], includes: &["omp_lib.h"], prefixes: OPENMP },
-    External { modules: &["openacc", "openacc_kinds"], includes: &["openacc_lib.h"], prefixes: &["acc_", "openacc_"] },
-    External { modules: &["netcdf", "netcdf95", "netcdf_nc_*", "netcdf_nf_*"], includes: &["netcdf.inc", "netcdf3.inc"], prefixes: &["nf90_", "nf_", "nf95_", "nc_"] },
-    External { modules: &["pnetcdf"], includes: &["pnetcdf.inc"], prefixes: NETCDF },
-    External {
+    ExternalLibrary { modules: &["omp_lib", "omp_lib_kinds"], includes: &["omp_lib.h"], prefixes: OPENMP_PREFIXES },
+    ExternalLibrary { modules: &["openacc", "openacc_kinds"], includes: &["openacc_lib.h"], prefixes: &["acc_", "openacc_"] },
+    ExternalLibrary { modules: &["netcdf", "netcdf95", "netcdf_nc_*", "netcdf_nf_*"], includes: &["netcdf.inc", "netcdf3.inc"], prefixes: &["nf90_", "nf_", "nf95_", "nc_"] },
+    ExternalLibrary { modules: &["pnetcdf"], includes: &["pnetcdf.inc"], prefixes: NETCDF_PREFIXES },
+    ExternalLibrary {
         modules: &["hdf5", "h5lt", "h5ds", "h5im", "h5tb", "h5global", "h5fortran_types"], includes: &[],
         prefixes: &["h5", "hid_t", "hsize_t", "hssize_t", "size_t", "haddr_t", "hobj_ref_t", "hdset_reg_ref_t", "object_"],
     },
-    External { modules: &["fftw3", "fftw_*"], includes: &["fftw3.f", "fftw3.f03", "fftw_f77.i"], prefixes: &["fftw", "dfftw_", "sfftw_", "c_fftw"] },
-    External { modules: &["ifport", "iflport", "ifcore", "ifposix", "ifwin", "dflib", "dfport", "msflib", "portlib", "f90_unix*", "xlf*"], includes: &[], prefixes: &[""] },
-    External { modules: &["petsc*", "slepc*"], includes: &["petsc*", "slepc*", "finclude*"], prefixes: &[""] },
-    External { modules: &["cudafor", "cublas*", "cufft*", "cusparse*", "cusolver*", "curand*", "nvtx", "hipfort*"], includes: &[], prefixes: &["cuda", "cublas", "cufft", "cusparse", "cusolver", "curand", "nvtx", "hip", "threadidx", "blockidx", "blockdim", "griddim", "atomic", "syncthreads", "dim3", "warpsize"] },
-    External { modules: &["mkl_*", "lapack95", "blas95", "f95_precision"], includes: &["mkl*"], prefixes: &[""] },
-    External { modules: &["coarray_intrinsics", "opencoarrays"], includes: &[], prefixes: &[""] },
+    ExternalLibrary { modules: &["fftw3", "fftw_*"], includes: &["fftw3.f", "fftw3.f03", "fftw_f77.i"], prefixes: &["fftw", "dfftw_", "sfftw_", "c_fftw"] },
+    ExternalLibrary { modules: &["ifport", "iflport", "ifcore", "ifposix", "ifwin", "dflib", "dfport", "msflib", "portlib", "f90_unix*", "xlf*"], includes: &[], prefixes: &[""] },
+    ExternalLibrary { modules: &["petsc*", "slepc*"], includes: &["petsc*", "slepc*", "finclude*"], prefixes: &[""] },
+    ExternalLibrary { modules: &["cudafor", "cublas*", "cufft*", "cusparse*", "cusolver*", "curand*", "nvtx", "hipfort*"], includes: &[], prefixes: &["cuda", "cublas", "cufft", "cusparse", "cusolver", "curand", "nvtx", "hip", "threadidx", "blockidx", "blockdim", "griddim", "atomic", "syncthreads", "dim3", "warpsize"] },
+    ExternalLibrary { modules: &["mkl_*", "lapack95", "blas95", "f95_precision"], includes: &["mkl*"], prefixes: &[""] },
+    ExternalLibrary { modules: &["coarray_intrinsics", "opencoarrays"], includes: &[], prefixes: &[""] },
 ];
 
 fn matches(patterns: &[&str], name: &str) -> bool {
@@ -87,20 +87,20 @@ fn matches(patterns: &[&str], name: &str) -> bool {
 }
 
 /// Returns the compiler or library entry that provides the module with this name, such as `mpi`.
-pub fn external_module(name: &str) -> Option<&'static External> {
-    EXTERNALS.iter().find(|external| matches(external.modules, name))
+pub fn external_module(name: &str) -> Option<&'static ExternalLibrary> {
+    EXTERNAL_LIBRARIES.iter().find(|external| matches(external.modules, name))
 }
 
 /// Returns the compiler or library entry that provides the include file with this name, ignoring directories.
-pub fn external_include(file: &str) -> Option<&'static External> {
+pub fn external_include(file: &str) -> Option<&'static ExternalLibrary> {
     let lower = file.to_ascii_lowercase();
     let base = lower.rsplit(['/', '\\']).next().unwrap_or(&lower);
-    EXTERNALS.iter().find(|external| matches(external.includes, base))
+    EXTERNAL_LIBRARIES.iter().find(|external| matches(external.includes, base))
 }
 
 /// Tests whether an include file, such as `mpif.h`, is known to declare nothing but the names of its library.
 pub fn is_library_header(file: &str) -> bool {
-    external_include(file).is_some_and(|library| !library.declares_anything())
+    external_include(file).is_some_and(|library| !library.may_declare_anything())
 }
 
 /// Returns the value of a named constant of an intrinsic module. Kinds are numbers of bytes; units and IOSTAT values

@@ -5,18 +5,18 @@ use std::ops::ControlFlow;
 
 use camfort_syntax::Tree;
 
-use super::index::{LookUp, NameSource, UseTarget};
+use super::index::{LookupResult, NameSource, UseTarget};
 use super::resolved::{ImportOrigin, Resolved};
-use super::scopes::Unseen;
+use super::scopes::UnseenCode;
 use super::symbol::{ProcedureInterface, ScopeId, SymbolId, SymbolKind};
 
 /// The name by which a specific procedure is known.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Specific<'a> {
+pub enum SpecificName<'a> {
     /// A symbol of this file.
     Symbol(SymbolId),
     /// A name in a module of the project.
-    OfModule(ImportOrigin<'a>),
+    InModule(ImportOrigin<'a>),
     /// The name of an external procedure for which a module has an interface body.
     External(&'a str),
 }
@@ -25,7 +25,7 @@ pub enum Specific<'a> {
 #[derive(Clone, Copy, Debug)]
 pub struct SpecificProcedure<'a> {
     /// The name by which the procedure is known.
-    pub name: Specific<'a>,
+    pub name: SpecificName<'a>,
     /// The procedure's interface, if it is explicit.
     pub interface: Option<&'a ProcedureInterface>,
 }
@@ -57,20 +57,20 @@ impl Resolved {
         let mut result = Specifics { procedures: Vec::new(), is_complete: true };
         for scope in std::iter::successors(Some(scope), |&scope| self.parent_scope(scope)) {
             let Some(current) = self.scopes.all.get(scope) else { break };
-            result.is_complete &= current.unseen.iter().all(|unseen| match unseen {
-                Unseen::Anything => false,
-                Unseen::Library(external) => !external.may_declare(text),
+            result.is_complete &= current.unseen_code.iter().all(|unseen| match unseen {
+                UnseenCode::Anything => false,
+                UnseenCode::Library(external) => !external.may_declare(text),
             });
             let own_symbol = name.and_then(|name| self.own_symbol(scope, name)).map(|symbol| self.symbol(symbol));
-            if let Some(generic) = own_symbol.filter(|symbol| symbol.declared.is_some())
+            if let Some(generic) = own_symbol.filter(|symbol| symbol.declaration_span.is_some())
                 && let SymbolKind::Generic { specifics, .. } = &generic.kind
             {
                 specifics.iter().for_each(|specific| result.add(self.procedure_in_scope(tree, scope, specific)));
             }
-            for (declared, target) in current.uses.iter().zip(&self.targets[scope]) {
+            for (declared, target) in current.uses.iter().zip(&self.use_targets[scope]) {
                 // A name that occurs nowhere in the file is in no ONLY list and is not renamed.
                 let remote = match &name {
-                    Some(name) => declared.remote(name).map(|remote| tree.names.text(*remote)),
+                    Some(name) => declared.remote_name(name).map(|remote| tree.names.text(*remote)),
                     None => (!declared.only).then_some(text),
                 };
                 let Some(remote) = remote else { continue };
@@ -90,8 +90,8 @@ impl Resolved {
     /// Returns the procedure that a name refers to inside a module, even if it is private. Both names are in lower
     /// case.
     pub fn procedure_in_module<'a>(&'a self, module: &str, name: &'a str) -> Option<SpecificProcedure<'a>> {
-        let UseTarget::Module(module) = self.index.target(module) else { return None };
-        self.shared_procedure(self.index.find(module, name, true))
+        let UseTarget::Module(module) = self.index.use_target(module) else { return None };
+        self.procedure_from_lookup(self.index.find(module, name, true))
     }
 
     /// Returns the procedure that a name refers to in a scope of this file.
@@ -104,26 +104,26 @@ impl Resolved {
         let name = tree.names.get(name)?;
         let Some(symbol) = self.find(scope, name) else {
             // An imported name has no symbol unless a statement refers to it.
-            return self.shared_procedure(self.find_used(scope, name, &tree.names));
+            return self.procedure_from_lookup(self.find_in_used_modules(scope, name, &tree.names));
         };
-        Some(SpecificProcedure { name: Specific::Symbol(symbol), interface: interface(&self.symbol(symbol).kind) })
+        Some(SpecificProcedure { name: SpecificName::Symbol(symbol), interface: interface(&self.symbol(symbol).kind) })
     }
 
     /// Adds to `result` the specific procedures that a generic name has in a module and in the modules that it uses. If
     /// `host_view` is set, private names are included.
     fn add_specifics<'a>(&'a self, module: u32, name: &str, host_view: bool, result: &mut Specifics<'a>) {
-        let _: ControlFlow<()> = self.index.tables().visit_sources(module, name, host_view, |source| {
+        let _: ControlFlow<()> = self.index.view().visit_sources(module, name, host_view, |source| {
             match source {
                 NameSource::Missing(_) => result.is_complete = false,
                 NameSource::External(external, remote, _) => result.is_complete &= !external.may_declare(remote),
-                NameSource::Module { id, own: own_symbol, is_open } => {
+                NameSource::Module { id, own_symbol, is_incomplete: is_open } => {
                     result.is_complete &= !is_open;
                     let resolved_symbol = own_symbol.and_then(|symbol| self.index.own_symbol(id, &symbol.name));
                     if let Some(SymbolKind::Generic { specifics, .. }) =
-                        resolved_symbol.map(|symbol| &symbol.facts.kind)
+                        resolved_symbol.map(|symbol| &symbol.properties.kind)
                     {
                         for specific in specifics.iter() {
-                            result.add(self.shared_procedure(self.index.find(id, specific, true)));
+                            result.add(self.procedure_from_lookup(self.index.find(id, specific, true)));
                         }
                     }
                 }
@@ -132,14 +132,14 @@ impl Resolved {
         });
     }
 
-    fn shared_procedure<'a>(&'a self, lookup: LookUp<'a>) -> Option<SpecificProcedure<'a>> {
-        let LookUp::Symbol(id, symbol) = lookup else { return None };
-        let (module, file) = self.index.module(id)?;
-        let interface = interface(&symbol.facts.kind);
+    fn procedure_from_lookup<'a>(&'a self, lookup: LookupResult<'a>) -> Option<SpecificProcedure<'a>> {
+        let LookupResult::Symbol(id, symbol) = lookup else { return None };
+        let (module, file) = self.index.module_name_and_file(id)?;
+        let interface = interface(&symbol.properties.kind);
         let name = if interface.is_some_and(|interface| interface.is_external) {
-            Specific::External(&symbol.name)
+            SpecificName::External(&symbol.name)
         } else {
-            Specific::OfModule(ImportOrigin { module, file, name: &symbol.name })
+            SpecificName::InModule(ImportOrigin { module, file, name: &symbol.name })
         };
         Some(SpecificProcedure { name, interface })
     }
@@ -148,7 +148,7 @@ impl Resolved {
 /// Returns the interface of a specific procedure. For a generic name, returns the interface of the specific procedure
 /// with the same name, if any.
 fn interface(kind: &SymbolKind) -> Option<&ProcedureInterface> {
-    if let SymbolKind::Generic { namesake: same_name_interface, .. } = kind {
+    if let SymbolKind::Generic { namesake_interface: same_name_interface, .. } = kind {
         same_name_interface.as_deref()
     } else {
         kind.interface().map(|interface| &**interface)

@@ -15,13 +15,13 @@ pub(super) fn attach_interfaces(tree: &Tree, scopes: &mut Scopes) {
             Some(StatementKind::Subroutine(subprogram)) => (subprogram, false),
             _ => continue,
         };
-        let procedure_scope = Scopes::of_unit(id);
+        let procedure_scope = Scopes::for_unit(id);
         let Some(host) = scopes.get(procedure_scope).parent else { continue };
         let mut interface = interface_of(subprogram, is_function, scopes.get(procedure_scope));
         let is_body = unit.kind == UnitKind::InterfaceBody && !subprogram.prefixes.contains(&Prefix::Module);
         let has_binding = subprogram.suffix.bind.is_some();
         interface.is_external = is_body && !has_binding;
-        interface.is_bound = is_body && has_binding;
+        interface.is_bind_c = is_body && has_binding;
         attach(scopes, host, subprogram.name.name, interface);
     }
 }
@@ -44,7 +44,7 @@ fn interface_of(subprogram: &Subprogram, is_function: bool, scope: &Scope) -> De
     // Names that are declared inside the procedure are not visible outside it.
     let if_visible_outside = |name: &Name| (!scope.by_name.contains_key(name)).then_some(*name);
     let seen_from_outside = |name: Name| -> Option<Declared<Name>> {
-        scope.declared(name).map(|declared| declared.map(name, &if_visible_outside))
+        scope.declaration(name).map(|declared| declared.map(name, &if_visible_outside))
     };
     let dummies = subprogram.dummies.iter().map(|dummy| match dummy {
         DummyArgument::Name(name) => seen_from_outside(name.name),
@@ -57,6 +57,6 @@ fn interface_of(subprogram: &Subprogram, is_function: bool, scope: &Scope) -> De
         is_elemental: subprogram.prefixes.contains(&Prefix::Elemental),
         is_pure: subprogram.is_pure(),
         is_external: false,
-        is_bound: false,
+        is_bind_c: false,
     }
 }

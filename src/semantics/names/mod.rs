@@ -58,9 +58,9 @@ pub use branches::merge_branches;
 pub use classify::PartClasses;
 pub use declared::{DeclaredBinding, ModuleSummary, PassedObject, Properties};
 pub use dispatch::SpecificBinding;
-pub use doubt::Doubt;
+pub use doubt::UnknownReason;
 pub use expression::ExpressionContext;
-pub use generic::{Specific, SpecificProcedure, Specifics};
+pub use generic::{SpecificName, SpecificProcedure, Specifics};
 pub use index::ModuleIndex;
 pub use namesakes::{BuildTarget, BuildTargets, nearest_files};
 pub use operators::OperatorName;
@@ -77,7 +77,7 @@ pub fn summarise(tree: &Tree) -> Vec<ModuleSummary> {
     if !summary::has_modules(tree) {
         return summary::summary_outside_modules(tree).into_iter().collect();
     }
-    summary::summaries_of(tree, &declare::declare(tree))
+    summary::module_summaries(tree, &declare::declare(tree))
 }
 
 /// Resolves the names of a file. The file's own modules need not be in the index.

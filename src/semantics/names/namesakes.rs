@@ -20,9 +20,9 @@ use super::declared::ModuleSummary;
 #[derive(Debug)]
 pub struct BuildTarget {
     /// The directories to which the objects and module files are written.
-    pub written: Vec<PathBuf>,
+    pub output_directories: Vec<PathBuf>,
     /// The directories in which the modules that the file uses are looked for, in order.
-    pub searched: Vec<PathBuf>,
+    pub search_directories: Vec<PathBuf>,
 }
 
 /// The targets of a build.
@@ -44,7 +44,7 @@ pub(super) struct ModuleNames {
     targets: Option<Arc<dyn BuildTargets>>,
     /// For each module name with several definitions and each build directory, the module whose module file is written
     /// to that directory, or `None` if there are several.
-    in_build: FxHashMap<(String, PathBuf), Option<u32>>,
+    by_build_directory: FxHashMap<(String, PathBuf), Option<u32>>,
 }
 
 /// The module or modules that one name can refer to.
@@ -53,7 +53,7 @@ enum ModuleMeaning {
     /// The id of the only module with this name.
     Unique(u32),
     /// Several modules have the name.
-    Nearest {
+    Ambiguous {
         /// Maps each file or directory that contains one of them to the id of the nearest module, or to a shared id if
         /// several are equally near.
         by_path: FxHashMap<PathBuf, u32>,
@@ -98,7 +98,7 @@ impl ModuleNames {
                 for &candidate in &candidates {
                     let target = targets.as_ref().and_then(|targets| targets.target(&modules[candidate].file));
                     let id = Some(first_id + candidate as u32);
-                    for directory in target.into_iter().flat_map(|target| target.written) {
+                    for directory in target.into_iter().flat_map(|target| target.output_directories) {
                         let entry = in_build.entry((name.to_owned(), directory)).or_insert(id);
                         *entry = id.filter(|_| *entry == id);
                     }
@@ -107,11 +107,11 @@ impl ModuleNames {
                 let nearest = nearest_candidates(files.collect()).into_iter();
                 let by_path = nearest.map(|(path, members)| (path, id_of(members))).collect();
                 let files = candidates.iter().map(|&index| (first_id + index as u32, modules[index].file.clone()));
-                ModuleMeaning::Nearest { by_path, files: files.collect() }
+                ModuleMeaning::Ambiguous { by_path, files: files.collect() }
             };
             meanings.insert(name.to_owned(), meaning);
         }
-        (ModuleNames { meanings, targets, in_build }, ties)
+        (ModuleNames { meanings, targets, by_build_directory: in_build }, ties)
     }
 
     /// Returns the id of the module that a lower-case name refers to in the file `user`. If several modules are equally
@@ -119,7 +119,7 @@ impl ModuleNames {
     pub(super) fn find(&self, name: &str, user: &Path) -> Option<u32> {
         match self.meanings.get(name)? {
             ModuleMeaning::Unique(id) => Some(*id),
-            ModuleMeaning::Nearest { by_path, files } => self.find_in_build(name, user).or_else(|| {
+            ModuleMeaning::Ambiguous { by_path, files } => self.find_in_build(name, user).or_else(|| {
                 let is_in_same_program =
                     |file: &Path| !self.targets.as_ref().is_some_and(|targets| targets.is_foreign(file, user));
                 let candidates =
@@ -140,8 +140,11 @@ impl ModuleNames {
     }
 
     fn find_in_build(&self, name: &str, user: &Path) -> Option<u32> {
-        let searched = self.targets.as_ref()?.target(user)?.searched;
-        searched.into_iter().find_map(|directory| self.in_build.get(&(name.to_owned(), directory)).copied()).flatten()
+        let searched = self.targets.as_ref()?.target(user)?.search_directories;
+        searched
+            .into_iter()
+            .find_map(|directory| self.by_build_directory.get(&(name.to_owned(), directory)).copied())
+            .flatten()
     }
 }
 

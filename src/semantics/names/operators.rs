@@ -90,7 +90,7 @@ impl ExpressionContext<'_> {
     fn family_of_reference(&self, reference: &Reference) -> Option<TypeFamily> {
         let first = reference.parts.first()?;
         let symbol = self.resolved.symbol_at(self.statement, first.name.name);
-        if symbol.is_some_and(|symbol| self.resolved.class_of(symbol, first) == PartClass::Intrinsic) {
+        if symbol.is_some_and(|symbol| self.resolved.classify_first_part(symbol, first) == PartClass::Intrinsic) {
             return None;
         }
         let type_ = self.resolved.type_of(self.tree, self.statement, reference)?;

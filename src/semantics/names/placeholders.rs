@@ -1,6 +1,6 @@
 //! Finds the array bounds that stand for `*`. FORTRAN 66 had no assumed size, so old code writes `x(1)` for `x(*)`.
 
-use camfort_syntax::forms::Shifted;
+use camfort_syntax::forms::ShiftedExpression;
 use camfort_syntax::{ArraySpec, DimensionSpec, StatementKind, Tree};
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -13,7 +13,7 @@ const MAX_PLACEHOLDER: i64 = 3;
 /// The same limit for an array of rank 1. `x(3)` is usually a point in space.
 const MAX_VECTOR_PLACEHOLDER: i64 = 2;
 /// The number of procedures with a dummy argument such as `x(1)` that shows a file to be in the style of FORTRAN 66.
-const MIN_OLD_PROCEDURES: usize = 2;
+const MIN_OLD_STYLE_PROCEDURES: usize = 2;
 
 /// Sets [`Shape::has_placeholder_bound`](super::Shape::has_placeholder_bound) for the arrays that a file declares.
 pub(super) fn mark_placeholder_bounds(tree: &Tree, resolved: &mut Resolved) {
@@ -23,10 +23,10 @@ pub(super) fn mark_placeholder_bounds(tree: &Tree, resolved: &mut Resolved) {
     let (arrays, last_in_common) = (declared_arrays(tree, resolved), last_in_common(tree, resolved));
     let old_dummies = arrays.iter().filter(|&&(id, spec)| is_plain_dummy_up_to(resolved.symbol(id), spec, 1));
     let old_procedures = FxHashSet::from_iter(old_dummies.map(|&(id, _)| resolved.symbol(id).scope));
-    let is_old_style = old_procedures.len() >= MIN_OLD_PROCEDURES;
+    let is_old_style = old_procedures.len() >= MIN_OLD_STYLE_PROCEDURES;
     for (id, spec) in arrays {
         let array = &mut resolved.symbols[id];
-        let may_extend = array.is_dummy || array.equivalenced || last_in_common.contains(&id);
+        let may_extend = array.is_dummy || array.is_equivalenced || last_in_common.contains(&id);
         // Old code also writes `x(2)` or `x(n,3)`, so that the compiler accepts these constant subscripts.
         let limit = if spec.dimensions.len() == 1 { MAX_VECTOR_PLACEHOLDER } else { MAX_PLACEHOLDER };
         let is_placeholder =
@@ -54,7 +54,7 @@ fn is_plain_dummy_up_to(array: &Symbol, spec: &ArraySpec, limit: i64) -> bool {
     let Some(DimensionSpec::Explicit(None, upper)) = spec.dimensions.last() else { return false };
     array.is_dummy
         && array.intent.is_none()
-        && (1..=limit).any(|extent| Shifted::new(upper) == Shifted::literal(extent))
+        && (1..=limit).any(|extent| ShiftedExpression::new(upper) == ShiftedExpression::literal(extent))
 }
 
 /// Returns the arrays that a file declares, other than components, with their array specifications.

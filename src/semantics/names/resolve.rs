@@ -12,18 +12,18 @@ use camfort_syntax::*;
 use oxc_index::{IndexVec, index_vec};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::chains::Chains;
+use super::chains::ScopeIndex;
 use super::declare::{Declarations, declare, implicit_type};
 use super::declared::Properties;
-use super::entity::{EntityProperties, facts, resolve_derived_type, resolve_type};
+use super::entity::{EntityProperties, resolve_derived_type, resolve_properties, resolve_type};
 use super::evidence::NameEvidence;
-use super::index::{LookUp, ModuleIndex, UseTarget};
+use super::index::{LookupResult, ModuleIndex, UseTarget};
 use super::placeholders::mark_placeholder_bounds;
 use super::resolved::{Resolved, ScopeView};
 use super::scopes::{FILE_SCOPE, Scope, ScopeKind, Scopes};
-use super::summary::{declared_type, summaries_of, summary_name};
+use super::summary::{declared_type, module_summaries, summary_name};
 use super::symbol::*;
-use super::unseen::UnseenTypes;
+use super::unseen::PlaceholderTypes;
 
 /// The state of name resolution for one file.
 pub(super) struct Resolution<'t> {
@@ -32,12 +32,12 @@ pub(super) struct Resolution<'t> {
     /// The uses of each symbol.
     pub(super) evidence: IndexVec<SymbolId, NameEvidence>,
     /// The uses of the components of undeclared types.
-    pub(super) of_components: FxHashMap<(TypeId, Name), NameEvidence>,
+    pub(super) component_evidence: FxHashMap<(TypeId, Name), NameEvidence>,
     /// For each scope, a cache of the names that its USE statements were found not to import. The value is true if a
     /// missing module may declare the name.
-    absent: IndexVec<ScopeId, FxHashMap<Name, bool>>,
+    failed_imports: IndexVec<ScopeId, FxHashMap<Name, bool>>,
     /// The scope that each construct header or guard (such as TYPE IS) opens.
-    opened_by: FxHashMap<StatementId, ScopeId>,
+    scope_by_opening: FxHashMap<StatementId, ScopeId>,
     /// Whether a module variable may have two symbols, because it was renamed on import or imported inside a construct.
     may_import_twice: bool,
 }
@@ -45,31 +45,32 @@ pub(super) struct Resolution<'t> {
 /// Resolves the names of a tree.
 pub(super) fn resolve_tree(tree: &Tree, index: &ModuleIndex) -> Resolved {
     let declarations = declare(tree);
-    let own_summaries = summaries_of(tree, &declarations);
-    let index = index.seen_from(&tree.source.texts.root().path, own_summaries);
+    let own_summaries = module_summaries(tree, &declarations);
+    let index = index.for_file(&tree.source.texts.root().path, own_summaries);
     let count = declarations.scopes.all.len();
     let mut resolved = Resolved {
         notes: Vec::new(),
         scopes: Scopes::default(),
         symbols: IndexVec::new(),
-        maps: index_vec![FxHashMap::default(); count],
-        chains: Chains::default(),
-        targets: IndexVec::with_capacity(count),
+        symbols_by_scope: index_vec![FxHashMap::default(); count],
+        scope_index: ScopeIndex::default(),
+        use_targets: IndexVec::with_capacity(count),
         hosts: index_vec![None; count],
         index,
         types: Vec::with_capacity(declarations.types.len()),
-        unseen: UnseenTypes::default(),
+        placeholder_types: PlaceholderTypes::default(),
         parent_parts: FxHashSet::default(),
         inquiry_parts: FxHashSet::default(),
     };
-    resolved.unseen = UnseenTypes::starting_at(resolved.index.type_count() + declarations.types.len() as u32);
+    resolved.placeholder_types =
+        PlaceholderTypes::starting_at(resolved.index.type_count() + declarations.types.len() as u32);
     let mut resolution = Resolution {
         tree,
         resolved,
         evidence: IndexVec::new(),
-        of_components: FxHashMap::default(),
-        absent: index_vec![FxHashMap::default(); count],
-        opened_by: FxHashMap::default(),
+        component_evidence: FxHashMap::default(),
+        failed_imports: index_vec![FxHashMap::default(); count],
+        scope_by_opening: FxHashMap::default(),
         may_import_twice: false,
     };
     resolution.run(declarations);
@@ -85,29 +86,29 @@ impl Resolution<'_> {
         self.resolved.scopes = declarations.scopes;
         self.find_modules();
         let hosts = &self.resolved.hosts;
-        self.resolved.chains = Chains::new(&self.resolved.scopes, |scope| hosts[scope].is_some());
-        self.enter_declared();
+        self.resolved.scope_index = ScopeIndex::new(&self.resolved.scopes, |scope| hosts[scope].is_some());
+        self.add_declared_symbols();
         let parents = types.iter().filter_map(|(scope, declared)| Some((*scope, declared.parent?)));
-        self.enter_unseen_types(parents);
+        self.add_placeholder_types(parents);
         self.evaluate_declared();
         for (scope, declared) in types {
-            let module = self.module_around(scope);
+            let module = self.enclosing_module(scope);
             let table = resolve_derived_type(&declared, module, &self.view(scope));
             self.resolved.types.push(table);
         }
-        self.enter_separate_procedures();
+        self.declare_separate_procedures();
         self.decide_statement_functions();
-        self.walk();
-        self.conclude();
+        self.resolve_statements();
+        self.classify_from_uses();
         mark_placeholder_bounds(self.tree, &mut self.resolved);
         if self.may_import_twice {
-            self.join_imports();
+            self.link_repeated_imports();
         }
     }
 
     /// Links the two symbols of a module variable that is imported again while an earlier import is still visible
     /// (clause 14.2.2).
-    fn join_imports(&mut self) {
+    fn link_repeated_imports(&mut self) {
         let (tree, resolved) = (self.tree, &self.resolved);
         let variables =
             resolved.symbols.iter_enumerated().filter(|(_, symbol)| matches!(symbol.kind, SymbolKind::Variable));
@@ -138,7 +139,7 @@ impl Resolution<'_> {
     }
 
     /// Returns the name of the module whose specification part contains a scope.
-    fn module_around(&self, scope: ScopeId) -> Option<&'_ str> {
+    fn enclosing_module(&self, scope: ScopeId) -> Option<&'_ str> {
         let unit = self.resolved.scopes.unit_scope(scope);
         let ScopeKind::Unit(unit) = self.resolved.scope_kind(unit) else { return None };
         Some(self.tree.names.text(self.tree.module_name(unit)?))
@@ -160,32 +161,32 @@ impl Resolution<'_> {
             let mut targets = Vec::with_capacity(scope.uses.len());
             for declared in &scope.uses {
                 let used_module = names.text(declared.module);
-                let target = self.resolved.index.target(used_module);
+                let target = self.resolved.index.use_target(used_module);
                 targets.push(target);
                 if target == UseTarget::Missing && reported.insert(declared.module) {
-                    self.resolved.notes.push((declared.place.1, NameNote::ModuleNotFound(used_module.to_owned())));
+                    self.resolved.notes.push((declared.location.1, NameNote::ModuleNotFound(used_module.to_owned())));
                 }
                 if let Some((user, _)) = &module
-                    && let Some(cycle) = self.resolved.index.cycle(user, used_module)
+                    && let Some(cycle) = self.resolved.index.use_cycle(user, used_module)
                     && cycles.insert(cycle.to_owned())
                 {
-                    self.resolved.notes.push((declared.place.1, NameNote::CircularUse(cycle.to_owned())));
+                    self.resolved.notes.push((declared.location.1, NameNote::CircularUse(cycle.to_owned())));
                 }
             }
             if let Some((_, Some(host))) = &module {
-                match self.resolved.index.target(host) {
+                match self.resolved.index.use_target(host) {
                     UseTarget::Module(module) => self.resolved.hosts[id] = Some(module),
                     UseTarget::External(_) | UseTarget::Missing => self.report_missing_host(id, opening, host),
                 }
             }
-            self.resolved.targets.push(targets);
+            self.resolved.use_targets.push(targets);
         }
         self.resolved.notes.sort_by_key(|(span, _)| (span.start, span.end));
     }
 
     /// Reports that the parent of a submodule was not found. The missing parent may declare any name.
     fn report_missing_host(&mut self, scope: ScopeId, opening: Option<StatementId>, host: &str) {
-        self.resolved.scopes.all[scope].note_unseen(super::scopes::Unseen::Anything);
+        self.resolved.scopes.all[scope].record_unseen_code(super::scopes::UnseenCode::Anything);
         if let Some(StatementKind::Submodule { ancestor, .. }) =
             opening.and_then(|id| self.tree.statements.get(id)).map(|statement| &statement.kind)
         {
@@ -194,17 +195,17 @@ impl Resolution<'_> {
     }
 
     /// Creates an unresolved symbol for each declaration, and assigns ids to derived types.
-    fn enter_declared(&mut self) {
+    fn add_declared_symbols(&mut self) {
         let declared = self.resolved.scopes.all.iter().map(|scope| scope.symbols.len()).sum();
         self.resolved.symbols.reserve(declared);
         self.evidence.reserve(declared);
         for scope in self.resolved.scopes.all.indices() {
             let is_type = matches!(self.resolved.scopes.all[scope].kind, ScopeKind::Type(_));
             let count = self.resolved.scopes.all[scope].symbols.len();
-            self.resolved.maps[scope].reserve(count);
+            self.resolved.symbols_by_scope[scope].reserve(count);
             for index in 0..count {
                 let declared = &self.resolved.scopes.all[scope].symbols[index];
-                let (name, span, properties) = (declared.name, declared.declared, declared.properties);
+                let (name, span, properties) = (declared.name, declared.location, declared.attributes);
                 let is_constant = matches!(declared.kind, super::declared::DeclaredKind::Parameter(_));
                 if is_type && !is_constant {
                     continue;
@@ -215,13 +216,13 @@ impl Resolution<'_> {
                     facts.kind = SymbolKind::DerivedType;
                     facts.type_ = Some(SymbolType::plain(BaseType::Derived(id)));
                 }
-                self.enter(scope, name, facts, properties, span);
+                self.add_symbol(scope, name, facts, properties, span);
             }
         }
     }
 
     /// Adds a symbol to a scope.
-    pub(super) fn enter(
+    pub(super) fn add_symbol(
         &mut self,
         scope: ScopeId,
         name: Name,
@@ -238,7 +239,7 @@ impl Resolution<'_> {
             kind: facts.kind,
             type_: facts.type_,
             shape: facts.shape,
-            declared,
+            declaration_span: declared,
             is_doubtful: false,
             is_dummy: properties.dummy,
             is_result: properties.result,
@@ -253,29 +254,29 @@ impl Resolution<'_> {
             is_saved: properties.saved,
             is_volatile: properties.volatile,
             is_protected: properties.protected,
-            equivalenced: properties.equivalenced,
+            is_equivalenced: properties.equivalenced,
             same_as: None,
             elements: facts.elements,
             real_value: facts.real_value,
         });
         self.evidence.push(NameEvidence::default());
-        self.resolved.maps[scope].insert(name, id);
-        self.resolved.chains.enter(scope, name);
+        self.resolved.symbols_by_scope[scope].insert(name, id);
+        self.resolved.scope_index.add_owner(scope, name);
         id
     }
 
     /// Evaluates types, bounds and values in source order, hosts before their contents.
     fn evaluate_declared(&mut self) {
         for scope in self.resolved.scopes.all.indices() {
-            for position in 0..self.resolved.scopes.all[scope].order.len() {
+            for position in 0..self.resolved.scopes.all[scope].mention_order.len() {
                 let current = &self.resolved.scopes.all[scope];
-                let declared = &current.symbols[current.order[position] as usize];
-                let Some(&id) = self.resolved.maps[scope].get(&declared.name) else { continue };
+                let declared = &current.symbols[current.mention_order[position] as usize];
+                let Some(&id) = self.resolved.symbols_by_scope[scope].get(&declared.name) else { continue };
                 // Each specific procedure mentions its generic name, but the generic name has no dependencies.
                 if matches!(self.resolved.symbol(id).kind, SymbolKind::Generic { .. }) {
                     continue;
                 }
-                let facts = facts(declared, &self.view(scope));
+                let facts = resolve_properties(declared, &self.view(scope));
                 let symbol = &mut self.resolved.symbols[id];
                 symbol.kind = facts.kind;
                 symbol.type_ = facts.type_;
@@ -288,20 +289,20 @@ impl Resolution<'_> {
 
     /// Declares the dummy arguments and the result of each separate module procedure (R1538), copying them from its
     /// interface.
-    fn enter_separate_procedures(&mut self) {
+    fn declare_separate_procedures(&mut self) {
         for (id, unit) in self.tree.units.iter_enumerated() {
             let opening = unit.opening.and_then(|id| self.tree.statements.get(id));
             let Some(StatementKind::ModuleProcedure { names, .. }) = opening.map(|statement| &statement.kind) else {
                 continue;
             };
             let (UnitKind::ModuleProcedure, Some(name)) = (unit.kind, names.first()) else { continue };
-            let scope = Scopes::of_unit(id);
+            let scope = Scopes::for_unit(id);
             let Some(host) = self.resolved.scopes.get(scope).parent else { continue };
             let Ok(id) = self.lookup(host, name.name) else { continue };
             let Some(interface) = self.resolved.symbol(id).kind.interface().cloned() else { continue };
             for dummy in interface.dummies.iter().chain(&interface.result) {
                 let Some(name) = self.tree.names.get(&dummy.name) else { continue };
-                if self.resolved.maps[scope].contains_key(&name) {
+                if self.resolved.symbols_by_scope[scope].contains_key(&name) {
                     continue;
                 }
                 let kind = if dummy.is_procedure { SymbolKind::ExternalProcedure } else { SymbolKind::Variable };
@@ -311,7 +312,7 @@ impl Resolution<'_> {
                     shape: dummy.shape.clone(),
                     ..EntityProperties::unknown()
                 };
-                self.enter(scope, name, facts, dummy.properties, None);
+                self.add_symbol(scope, name, facts, dummy.attributes, None);
             }
         }
     }
@@ -330,7 +331,7 @@ impl Resolution<'_> {
                 Ok(symbol) => return Ok(symbol),
                 Err(may_exist) => doubtful |= may_exist,
             }
-            next_scope = self.resolved.scope_seen_from(gate, name);
+            next_scope = self.resolved.visible_host_scope(gate, name);
         }
         Err(doubtful)
     }
@@ -338,32 +339,32 @@ impl Resolution<'_> {
     /// Imports a name through the USE statements of one scope.
     fn import(&mut self, scope: ScopeId, name: Name) -> Result<SymbolId, bool> {
         let current = &self.resolved.scopes.all[scope];
-        if current.uses.is_empty() && current.unseen.is_empty() && self.resolved.hosts[scope].is_none() {
+        if current.uses.is_empty() && current.unseen_code.is_empty() && self.resolved.hosts[scope].is_none() {
             return Err(false);
         }
-        if let Some(&doubtful) = self.absent[scope].get(&name) {
+        if let Some(&doubtful) = self.failed_imports[scope].get(&name) {
             return Err(doubtful);
         }
-        let (facts, properties, is_external) = match self.resolved.find_used(scope, name, &self.tree.names) {
-            LookUp::Symbol(_, shared) => {
-                self.may_import_twice |= matches!(shared.facts.kind, SymbolKind::Variable)
+        let (facts, properties, is_external) = match self.resolved.find_in_used_modules(scope, name, &self.tree.names) {
+            LookupResult::Symbol(_, shared) => {
+                self.may_import_twice |= matches!(shared.properties.kind, SymbolKind::Variable)
                     && (shared.name != self.tree.names.text(name) || self.resolved.scopes.unit_scope(scope) != scope);
-                (shared.facts.clone(), shared.properties, false)
+                (shared.properties.clone(), shared.attributes, false)
             }
-            LookUp::External(value) => {
+            LookupResult::External(value) => {
                 let kind = value.map_or(SymbolKind::Unknown, |value| SymbolKind::Parameter(Some(value)));
                 (EntityProperties { kind, ..EntityProperties::unknown() }, Properties::default(), true)
             }
-            LookUp::Doubtful => {
-                self.absent[scope].insert(name, true);
+            LookupResult::Doubtful => {
+                self.failed_imports[scope].insert(name, true);
                 return Err(true);
             }
-            LookUp::Absent => {
-                self.absent[scope].insert(name, false);
+            LookupResult::Absent => {
+                self.failed_imports[scope].insert(name, false);
                 return Err(false);
             }
         };
-        let id = self.enter(scope, name, facts, properties, None);
+        let id = self.add_symbol(scope, name, facts, properties, None);
         self.resolved.symbols[id].use_associated = true;
         let evidence = &mut self.evidence[id];
         evidence.is_imported = true;
@@ -372,7 +373,7 @@ impl Resolution<'_> {
     }
 
     /// Returns the type that the scope's IMPLICIT rules assign to a name.
-    pub(super) fn implied_type(&self, scope: ScopeId, name: Name) -> Option<SymbolType> {
+    pub(super) fn implicit_type(&self, scope: ScopeId, name: Name) -> Option<SymbolType> {
         let declared = implicit_type(&self.resolved.scopes, scope, name, &self.tree.names)?;
         Some(resolve_type(&declared, &self.view(scope)))
     }
@@ -387,13 +388,13 @@ impl Resolution<'_> {
                 };
                 let Some(part) = target.parts.first() else { break };
                 let name = part.name.name;
-                let implied = self.implied_type(scope, name);
+                let implied = self.implicit_type(scope, name);
                 let id = match self.lookup(scope, name) {
                     Ok(id) if self.resolved.symbol(id).scope == scope && !self.resolved.symbol(id).use_associated => id,
                     Ok(id) if self.is_plain_scalar(id) && implied.is_some() => {
-                        self.enter_function(scope, part, implied)
+                        self.add_function_symbol(scope, part, implied)
                     }
-                    Err(false) if implied.is_some() => self.enter_function(scope, part, implied),
+                    Err(false) if implied.is_some() => self.add_function_symbol(scope, part, implied),
                     _ => break,
                 };
                 self.resolved.symbols[id].kind = SymbolKind::StatementFunction { statement };
@@ -406,13 +407,13 @@ impl Resolution<'_> {
         symbol.is_scalar_variable() && !symbol.use_associated
     }
 
-    fn enter_function(&mut self, scope: ScopeId, part: &Part, type_: Option<SymbolType>) -> SymbolId {
+    fn add_function_symbol(&mut self, scope: ScopeId, part: &Part, type_: Option<SymbolType>) -> SymbolId {
         let facts = EntityProperties { type_, ..EntityProperties::unknown() };
-        self.enter(scope, part.name.name, facts, Properties::default(), Some(part.name.span))
+        self.add_symbol(scope, part.name.name, facts, Properties::default(), Some(part.name.span))
     }
 
     /// Walks all statements, resolving each name, recording its use and declaring associate names.
-    fn walk(&mut self) {
+    fn resolve_statements(&mut self) {
         for (id, scope) in self.resolved.scopes.all.iter_enumerated() {
             let opener = match scope.kind {
                 ScopeKind::Associate(construct) => self.tree.constructs[construct].headers.first().copied(),
@@ -420,29 +421,29 @@ impl Resolution<'_> {
                 ScopeKind::File | ScopeKind::Unit(_) | ScopeKind::Block(_) | ScopeKind::Type(_) => None,
             };
             if let Some(opener) = opener {
-                self.opened_by.insert(opener, id);
+                self.scope_by_opening.insert(opener, id);
             }
         }
         let tree = self.tree;
         for (id, statement) in tree.statements.iter_enumerated() {
-            let scope = self.resolved.scopes.of_statement[id];
-            walk_statement(&mut Occurrences { resolution: self, scope }, &statement.kind);
-            if let Some(&opened) = self.opened_by.get(&id) {
-                self.enter_associate_names(id, opened);
+            let scope = self.resolved.scopes.by_statement[id];
+            walk_statement(&mut OccurrenceVisitor { resolution: self, scope }, &statement.kind);
+            if let Some(&opened) = self.scope_by_opening.get(&id) {
+                self.declare_associate_names(id, opened);
             }
         }
     }
 
     /// Returns the record of a name's uses in a scope. An undeclared name is declared implicitly.
-    fn occur(&mut self, scope: ScopeId, name: Name) -> &mut NameEvidence {
+    fn evidence_mut(&mut self, scope: ScopeId, name: Name) -> &mut NameEvidence {
         let id = match self.resolved.own_symbol(scope, name).map_or_else(|| self.lookup(scope, name), Ok) {
             Ok(id) => id,
             Err(doubtful) => {
                 let unit = self.resolved.scopes.unit_scope(scope);
-                let type_ = self.implied_type(scope, name);
+                let type_ = self.implicit_type(scope, name);
                 let kind = if doubtful && type_.is_none() { SymbolKind::Unknown } else { SymbolKind::Variable };
                 let facts = EntityProperties { kind, type_, ..EntityProperties::unknown() };
-                let id = self.enter(unit, name, facts, Properties::default(), None);
+                let id = self.add_symbol(unit, name, facts, Properties::default(), None);
                 self.resolved.symbols[id].is_doubtful = doubtful;
                 id
             }
@@ -452,42 +453,42 @@ impl Resolution<'_> {
 }
 
 /// A visitor that resolves the names of the data objects and procedures in a statement.
-struct Occurrences<'r, 't> {
+struct OccurrenceVisitor<'r, 't> {
     resolution: &'r mut Resolution<'t>,
     scope: ScopeId,
 }
 
-impl<'t> Visitor<'t> for Occurrences<'_, 't> {
+impl<'t> Visitor<'t> for OccurrenceVisitor<'_, 't> {
     fn name(&mut self, name: Identifier, access: Access) {
-        if access.is_of_object() {
-            self.resolution.occur(self.scope, name.name);
+        if access.is_object_access() {
+            self.resolution.evidence_mut(self.scope, name.name);
         }
     }
 
     fn reference(&mut self, reference: &'t Reference, access: Access) {
         if let Some(part) = reference.parts.first() {
-            self.resolution.occur(self.scope, part.name.name).add(reference, access);
+            self.resolution.evidence_mut(self.scope, part.name.name).add(reference, access);
         }
         if reference.parts.len() > 1 {
-            self.resolution.note_components(self.scope, reference, access);
+            self.resolution.record_component_uses(self.scope, reference, access);
         }
         walk_reference(self, reference, access);
         if let [function] = reference.parts.as_slice()
             && let Some(argument) = reference.arguments().next().and_then(Argument::expression)
         {
-            self.resolution.note_address(self.scope, function.name, argument);
+            self.resolution.record_address_taken(self.scope, function.name, argument);
         }
     }
 
     fn expression(&mut self, expression: &'t Expression, access: Access) {
         walk_expression(self, expression, access);
         if let ExpressionKind::PercentFunction(function, argument) = &expression.kind {
-            self.resolution.note_address(self.scope, *function, argument);
+            self.resolution.record_address_taken(self.scope, *function, argument);
         }
     }
 }
 
-impl<'t> StatementVisitor<'t> for Occurrences<'_, 't> {
+impl<'t> StatementVisitor<'t> for OccurrenceVisitor<'_, 't> {
     fn names(&self) -> &'t NameTable {
         &self.resolution.tree.names
     }
@@ -497,5 +498,5 @@ impl<'t> StatementVisitor<'t> for Occurrences<'_, 't> {
     }
 
     /// Ignores an unparsed statement. Its names are unknown, and it may declare anything (see [`declare`]).
-    fn not_understood(&mut self) {}
+    fn unparsed_statement(&mut self) {}
 }

@@ -9,14 +9,14 @@ use camfort_syntax::{Expression, Name, NameTable, Reference, StatementId, Tree};
 use oxc_index::IndexVec;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::chains::Chains;
+use super::chains::ScopeIndex;
 use super::constant::{Constant, Environment, evaluate, evaluate_real};
 use super::declared::{DeclaredBinding, PassedObject};
 use super::entity::Resolver;
-use super::index::{LookUp, ModuleIndex, SharedSymbol, UseTarget};
-use super::scopes::{FILE_SCOPE, HostAssociation, Scope, ScopeKind, Scopes, Unseen};
+use super::index::{LookupResult, ModuleIndex, ModuleSymbol, UseTarget};
+use super::scopes::{FILE_SCOPE, HostAssociation, Scope, ScopeKind, Scopes, UnseenCode};
 use super::symbol::*;
-use super::unseen::{TypeOwner, UnseenTypes};
+use super::unseen::{PlaceholderKey, PlaceholderTypes};
 
 /// The origin of an imported name.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -35,7 +35,7 @@ pub struct BoundProcedure<'a> {
     /// The module and name of the procedure, if it is known.
     pub procedure: Option<(&'a str, &'a str)>,
     /// The passed-object dummy argument.
-    pub passed: &'a PassedObject<String>,
+    pub passed_object: &'a PassedObject<String>,
     /// The object through which the procedure is called: `a%b` in `call a%b%run()`.
     pub object: Reference,
 }
@@ -48,17 +48,17 @@ pub struct Resolved {
     pub(super) scopes: Scopes,
     pub(super) symbols: IndexVec<SymbolId, Symbol>,
     /// For each scope, the symbols that it owns, by name.
-    pub(super) maps: IndexVec<ScopeId, FxHashMap<Name, SymbolId>>,
+    pub(super) symbols_by_scope: IndexVec<ScopeId, FxHashMap<Name, SymbolId>>,
     /// The index that speeds up name lookup through nested scopes.
-    pub(super) chains: Chains,
+    pub(super) scope_index: ScopeIndex,
     /// For each scope, the modules that its USE statements refer to.
-    pub(super) targets: IndexVec<ScopeId, Vec<UseTarget>>,
+    pub(super) use_targets: IndexVec<ScopeId, Vec<UseTarget>>,
     /// For the scope of each submodule, the id of its parent module or submodule, if that was found.
     pub(super) hosts: IndexVec<ScopeId, Option<u32>>,
     pub(super) index: ModuleIndex,
     pub(super) types: Vec<DerivedTypeTable>,
     /// The derived types whose definitions were not found, and which are known only from the uses of their components.
-    pub(super) unseen: UnseenTypes,
+    pub(super) placeholder_types: PlaceholderTypes,
     /// The parts of references that are parent components.
     pub(super) parent_parts: FxHashSet<(Name, u32)>,
     /// The parts of references that are type parameter inquiries.
@@ -69,7 +69,7 @@ impl Resolved {
     /// Returns the innermost scope of a statement: a unit, a BLOCK, ASSOCIATE or CHANGE TEAM construct, a guarded block
     /// of SELECT TYPE or SELECT RANK, or a derived type. The header of a construct belongs to the enclosing scope.
     pub fn scope_of(&self, statement: StatementId) -> ScopeId {
-        self.scopes.of_statement.get(statement).copied().unwrap_or(FILE_SCOPE)
+        self.scopes.by_statement.get(statement).copied().unwrap_or(FILE_SCOPE)
     }
 
     /// Returns the kind of a scope.
@@ -93,11 +93,11 @@ impl Resolved {
 
     /// Returns whether an imported integer constant lacks its value in another index of the same modules.
     pub fn has_varying_import(&self, tree: &Tree, other_index: &ModuleIndex) -> bool {
-        let other_index = other_index.seen_from(&tree.source.texts.root().path, Vec::new());
+        let other_index = other_index.for_file(&tree.source.texts.root().path, Vec::new());
         self.symbols.iter_enumerated().any(|(id, symbol)| {
             let SymbolKind::Parameter(value @ Some(_)) = symbol.kind else { return false };
             self.origin(tree, id).is_some_and(|origin| {
-                let UseTarget::Module(module) = other_index.target(origin.module) else { return false };
+                let UseTarget::Module(module) = other_index.use_target(origin.module) else { return false };
                 other_index.find(module, origin.name, true).constant() != value
             })
         })
@@ -128,7 +128,7 @@ impl Resolved {
     /// Returns the symbol that the scope itself owns for a name, ignoring enclosing scopes.
     #[inline]
     pub(super) fn own_symbol(&self, scope: ScopeId, name: Name) -> Option<SymbolId> {
-        self.maps.get(scope)?.get(&name).copied()
+        self.symbols_by_scope.get(scope)?.get(&name).copied()
     }
 
     /// Looks a name up through all enclosing scopes. This is the slow path: most names are found in the scope itself.
@@ -137,7 +137,7 @@ impl Resolved {
         while let Some(id) = next_scope {
             match self.find_to_gate(id, name) {
                 Ok(symbol) => return Some(symbol),
-                Err(gate) => next_scope = self.scope_seen_from(gate?, name),
+                Err(gate) => next_scope = self.visible_host_scope(gate?, name),
             }
         }
         None
@@ -146,15 +146,15 @@ impl Resolved {
     /// Looks a name up from a scope outward to the next scope that imports or hides names. If the name is not found,
     /// the error holds the scope where the search stopped.
     pub(super) fn find_to_gate(&self, scope: ScopeId, name: Name) -> Result<SymbolId, Option<ScopeId>> {
-        if self.maps.get(scope).is_none() {
+        if self.symbols_by_scope.get(scope).is_none() {
             return Err(None);
         }
-        self.chains.find(&self.scopes, scope, name, |scope| self.own_symbol(scope, name)).map_err(Some)
+        self.scope_index.find(&self.scopes, scope, name, |scope| self.own_symbol(scope, name)).map_err(Some)
     }
 
     /// Returns the host scope in which to continue the search for a name, or `None` if the host's entity of that name
     /// is not visible in `scope`.
-    pub(super) fn scope_seen_from(&self, scope: ScopeId, name: Name) -> Option<ScopeId> {
+    pub(super) fn visible_host_scope(&self, scope: ScopeId, name: Name) -> Option<ScopeId> {
         let scope: &Scope = self.scopes.all.get(scope)?;
         match &scope.association {
             HostAssociation::All => scope.parent,
@@ -176,20 +176,20 @@ impl Resolved {
     /// Returns a value that is equal for two versions of a file with the same declarations if all names have the same
     /// order and meanings in both. Executable statements can change these, for example by using an undeclared name as
     /// an array.
-    pub fn meanings<'r>(&'r self, tree: &'r Tree) -> impl Hash + 'r {
+    pub fn meaning_fingerprint<'r>(&'r self, tree: &'r Tree) -> impl Hash + 'r {
         let is_name = |text: &&str| text.starts_with(|first: char| first.is_ascii_alphabetic());
         let meaning = |symbol: &'r Symbol| {
             let Symbol { name, scope, kind, type_, shape, is_doubtful, is_volatile, is_saved, .. } = symbol;
             (tree.names.text(*name), scope, kind, type_, shape, [is_doubtful, is_volatile, is_saved])
         };
         let names: Vec<&str> = tree.names.texts().filter(is_name).collect();
-        (names, Vec::from_iter(self.symbols().map(meaning)), self.unseen.components())
+        (names, Vec::from_iter(self.symbols().map(meaning)), self.placeholder_types.components())
     }
 
     /// Returns the definition of the derived type with this id.
     pub fn derived_type(&self, id: TypeId) -> Option<&DerivedTypeTable> {
         match id.raw().checked_sub(self.index.type_count()) {
-            Some(position) => self.types.get(position as usize).or_else(|| self.unseen.table(id)),
+            Some(position) => self.types.get(position as usize).or_else(|| self.placeholder_types.table(id)),
             None => self.index.derived_type(id),
         }
     }
@@ -214,7 +214,7 @@ impl Resolved {
             let type_ = self.type_of(tree, statement, &object).and_then(|type_| type_.derived());
             let component =
                 type_.and_then(|type_| self.component(type_, tree.names.text(reference.parts[index].name.name)));
-            component.is_none_or(|component| component.properties.pointer)
+            component.is_none_or(|component| component.attributes.pointer)
         };
         (1..reference.parts.len()).any(may_be_pointer)
     }
@@ -233,15 +233,20 @@ impl Resolved {
         // The dynamic type of a polymorphic object may bind another procedure.
         let is_static = matches!(type_.base, BaseType::Derived(_));
         let procedure = || Some((table.module.as_deref()?, binding.target.as_deref()?));
-        Some(BoundProcedure { procedure: procedure().filter(|_| is_static), passed: &binding.passed, object })
+        Some(BoundProcedure {
+            procedure: procedure().filter(|_| is_static),
+            passed_object: &binding.passed_object,
+            object,
+        })
     }
 
     /// Returns the interface of a type-bound procedure, if the procedure is known.
     pub fn interface_of_bound(&self, bound: &BoundProcedure<'_>) -> Option<Arc<ProcedureInterface>> {
         let (module, name) = bound.procedure?;
-        let UseTarget::Module(module) = self.index.target(module) else { return None };
-        let LookUp::Symbol(_, shared) = self.index.find(module, name, true) else { return None };
-        let (SymbolKind::Function { interface } | SymbolKind::Subroutine { interface }) = &shared.facts.kind else {
+        let UseTarget::Module(module) = self.index.use_target(module) else { return None };
+        let LookupResult::Symbol(_, shared) = self.index.find(module, name, true) else { return None };
+        let (SymbolKind::Function { interface } | SymbolKind::Subroutine { interface }) = &shared.properties.kind
+        else {
             return None;
         };
         interface.clone()
@@ -259,7 +264,7 @@ impl Resolved {
 
     /// Returns the value of an integer named constant that is visible inside a module. Both names are in lower case.
     pub fn constant_in_module(&self, module: &str, name: &str) -> Option<i64> {
-        let UseTarget::Module(module) = self.index.target(module) else { return None };
+        let UseTarget::Module(module) = self.index.use_target(module) else { return None };
         self.index.find(module, name, true).constant()
     }
 
@@ -280,8 +285,8 @@ impl Resolved {
                     return table.bindings.get(*index as usize).map_or(Member::Absent, bound);
                 }
                 None if table.parent.is_some() => current_type = table.parent,
-                None if !table.is_open => return Member::Absent,
-                None => match self.unseen.find(TypeOwner::Extension(id)) {
+                None if !table.is_incomplete => return Member::Absent,
+                None => match self.placeholder_types.find(PlaceholderKey::Extension(id)) {
                     Some(extension) => current_type = Some(extension),
                     None => return Member::Doubtful(id),
                 },
@@ -291,18 +296,18 @@ impl Resolved {
     }
 
     /// Evaluates an integer constant expression. Returns `None` if it is not constant or overflows 64 bits.
-    pub fn constant(&self, tree: &Tree, statement: StatementId, expression: &Expression) -> Option<i64> {
-        self.constant_with_names(&tree.names, statement, expression)
+    pub fn integer_constant(&self, tree: &Tree, statement: StatementId, expression: &Expression) -> Option<i64> {
+        self.integer_constant_with_names(&tree.names, statement, expression)
     }
 
     /// Returns the value of a scalar integer named constant.
     pub(super) fn named_constant(&self, tree: &Tree, statement: StatementId, name: Name) -> Option<i64> {
-        ScopeView { resolved: self, names: &tree.names, scope: self.scope_of(statement) }.parameter(&name)
+        ScopeView { resolved: self, names: &tree.names, scope: self.scope_of(statement) }.integer_parameter(&name)
     }
 
-    /// Like [`Resolved::constant`], for an expression whose names are in an extension of the tree's name table, such as
+    /// Like [`Resolved::integer_constant`], for an expression whose names are in an extension of the tree's name table, such as
     /// that of the directives.
-    pub fn constant_with_names(
+    pub fn integer_constant_with_names(
         &self,
         names: &NameTable,
         statement: StatementId,
@@ -322,10 +327,12 @@ impl Resolved {
     /// Returns the origin of a use-associated name.
     pub fn origin<'a>(&'a self, tree: &'a Tree, symbol: SymbolId) -> Option<ImportOrigin<'a>> {
         let local_symbol = self.symbol(symbol);
-        let LookUp::Symbol(id, shared) = self.find_used(local_symbol.scope, local_symbol.name, &tree.names) else {
+        let LookupResult::Symbol(id, shared) =
+            self.find_in_used_modules(local_symbol.scope, local_symbol.name, &tree.names)
+        else {
             return None;
         };
-        let (module, file) = self.index.module(id)?;
+        let (module, file) = self.index.module_name_and_file(id)?;
         Some(ImportOrigin { module, file, name: &shared.name })
     }
 
@@ -339,9 +346,9 @@ impl Resolved {
     ) -> Option<ImportOrigin<'a>> {
         let mut scopes = std::iter::successors(Some(self.scope_of(statement)), |&scope| self.parent_scope(scope));
         scopes.find_map(|scope| {
-            let LookUp::Symbol(id, shared) = self.find_used(scope, name, names) else { return None };
-            let (module, file) = self.index.module(id)?;
-            let is_constant = matches!(shared.facts.kind, SymbolKind::Parameter(_));
+            let LookupResult::Symbol(id, shared) = self.find_in_used_modules(scope, name, names) else { return None };
+            let (module, file) = self.index.module_name_and_file(id)?;
+            let is_constant = matches!(shared.properties.kind, SymbolKind::Parameter(_));
             is_constant.then_some(ImportOrigin { module, file, name: &shared.name })
         })
     }
@@ -357,11 +364,11 @@ impl Resolved {
         let mut next_scope = Some(scope);
         while let Some(id) = next_scope {
             let Some(current) = self.scopes.all.get(id) else { break };
-            for (declared, target) in current.uses.iter().zip(&self.targets[id]) {
+            for (declared, target) in current.uses.iter().zip(&self.use_targets[id]) {
                 if let UseTarget::Module(module) = target
                     && let Some(name) = self.index.module_name(*module)
                 {
-                    modules.push((name, declared.place.1));
+                    modules.push((name, declared.location.1));
                 }
             }
             next_scope = match current.association {
@@ -378,43 +385,52 @@ impl Resolved {
         let scopes = || std::iter::successors(Some(self.scope_of(statement)), |&scope| self.parent_scope(scope));
         let mut rules = scopes().map(|scope| &self.scopes.get(scope).implicit);
         let is_declared =
-            |symbol: &Symbol| symbol.declared.is_some() || symbol.use_associated || symbol.type_.is_some();
-        rules.find(|rules| rules.none || !rules.letters.is_empty()).is_some_and(|rules| rules.none)
+            |symbol: &Symbol| symbol.declaration_span.is_some() || symbol.use_associated || symbol.type_.is_some();
+        rules
+            .find(|rules| rules.has_implicit_none || !rules.letter_ranges.is_empty())
+            .is_some_and(|rules| rules.has_implicit_none)
             && !self.symbol_at(statement, name).is_some_and(|symbol| is_declared(self.symbol(symbol)))
-            && scopes().all(|scope| matches!(self.find_used(scope, name, names), LookUp::Absent))
+            && scopes().all(|scope| matches!(self.find_in_used_modules(scope, name, names), LookupResult::Absent))
     }
 
     /// Looks a name up in the modules that a scope uses.
-    pub(super) fn find_used<'a>(&'a self, scope: ScopeId, name: Name, names: &'a NameTable) -> LookUp<'a> {
-        let (Some(current), Some(targets)) = (self.scopes.all.get(scope), self.targets.get(scope)) else {
-            return LookUp::Absent;
+    pub(super) fn find_in_used_modules<'a>(
+        &'a self,
+        scope: ScopeId,
+        name: Name,
+        names: &'a NameTable,
+    ) -> LookupResult<'a> {
+        let (Some(current), Some(targets)) = (self.scopes.all.get(scope), self.use_targets.get(scope)) else {
+            return LookupResult::Absent;
         };
-        let mut best = LookUp::Absent;
-        for unseen in &current.unseen {
+        let mut best = LookupResult::Absent;
+        for unseen in &current.unseen_code {
             match unseen {
-                Unseen::Anything => best = LookUp::Doubtful,
-                Unseen::Library(external) if external.may_declare(names.text(name)) => return LookUp::External(None),
-                Unseen::Library(_) => {}
+                UnseenCode::Anything => best = LookupResult::Doubtful,
+                UnseenCode::Library(external) if external.may_declare(names.text(name)) => {
+                    return LookupResult::External(None);
+                }
+                UnseenCode::Library(_) => {}
             }
         }
         let uses = current.uses.iter().zip(targets).filter_map(|(declared, target)| {
-            declared.remote(&name).map(|remote| (names.text(*remote), *target, false))
+            declared.remote_name(&name).map(|remote| (names.text(*remote), *target, false))
         });
         let host =
             self.hosts.get(scope).copied().flatten().map(|host| (names.text(name), UseTarget::Module(host), true));
         for (text, target, host_view) in uses.chain(host) {
             let lookup = match target {
                 UseTarget::Module(id) => self.index.find(id, text, host_view),
-                UseTarget::External(external) if external.declares_anything() => LookUp::Doubtful,
+                UseTarget::External(external) if external.may_declare_anything() => LookupResult::Doubtful,
                 UseTarget::External(external) if external.may_declare(text) => {
-                    LookUp::External(super::external::external_constant(text))
+                    LookupResult::External(super::external::external_constant(text))
                 }
-                UseTarget::External(_) => LookUp::Absent,
-                UseTarget::Missing => LookUp::Doubtful,
+                UseTarget::External(_) => LookupResult::Absent,
+                UseTarget::Missing => LookupResult::Doubtful,
             };
             match (lookup, best) {
-                (LookUp::Symbol(..), _) => return lookup,
-                (LookUp::External(_), _) | (LookUp::Doubtful, LookUp::Absent) => best = lookup,
+                (LookupResult::Symbol(..), _) => return lookup,
+                (LookupResult::External(_), _) | (LookupResult::Doubtful, LookupResult::Absent) => best = lookup,
                 _ => {}
             }
         }
@@ -442,24 +458,26 @@ pub(super) struct ScopeView<'a> {
 }
 
 /// The entity that a name refers to, whether or not the file has a symbol for it yet.
-enum Seen<'a> {
-    Own(&'a Symbol),
-    Shared(&'a SharedSymbol),
+enum VisibleEntity<'a> {
+    InFile(&'a Symbol),
+    InModule(&'a ModuleSymbol),
     External(Option<i64>),
 }
 
 impl<'a> ScopeView<'a> {
-    fn see(&self, name: Name) -> Option<Seen<'a>> {
+    fn lookup(&self, name: Name) -> Option<VisibleEntity<'a>> {
         let mut next_scope = Some(self.scope);
         while let Some(id) = next_scope {
             let gate = match self.resolved.find_to_gate(id, name) {
-                Ok(symbol) => return Some(Seen::Own(self.resolved.symbol(symbol))),
+                Ok(symbol) => return Some(VisibleEntity::InFile(self.resolved.symbol(symbol))),
                 Err(gate) => gate?,
             };
-            match self.resolved.find_used(gate, name, self.names) {
-                LookUp::Symbol(_, shared) => return Some(Seen::Shared(shared)),
-                LookUp::External(value) => return Some(Seen::External(value)),
-                LookUp::Doubtful | LookUp::Absent => next_scope = self.resolved.scope_seen_from(gate, name),
+            match self.resolved.find_in_used_modules(gate, name, self.names) {
+                LookupResult::Symbol(_, shared) => return Some(VisibleEntity::InModule(shared)),
+                LookupResult::External(value) => return Some(VisibleEntity::External(value)),
+                LookupResult::Doubtful | LookupResult::Absent => {
+                    next_scope = self.resolved.visible_host_scope(gate, name)
+                }
             }
         }
         None
@@ -471,53 +489,53 @@ impl Environment<Name> for ScopeView<'_> {
         self.names.text(*name)
     }
 
-    fn parameter(&self, name: &Name) -> Option<i64> {
-        let kind = match self.see(*name)? {
-            Seen::Own(symbol) => &symbol.kind,
-            Seen::Shared(shared) => &shared.facts.kind,
-            Seen::External(value) => return value,
+    fn integer_parameter(&self, name: &Name) -> Option<i64> {
+        let kind = match self.lookup(*name)? {
+            VisibleEntity::InFile(symbol) => &symbol.kind,
+            VisibleEntity::InModule(shared) => &shared.properties.kind,
+            VisibleEntity::External(value) => return value,
         };
         if let SymbolKind::Parameter(value) = kind { *value } else { None }
     }
 
     fn real_parameter(&self, name: &Name) -> Option<f64> {
-        match self.see(*name)? {
-            Seen::Own(symbol) => symbol.real_value,
-            Seen::Shared(shared) => shared.facts.real_value,
-            Seen::External(_) => None,
+        match self.lookup(*name)? {
+            VisibleEntity::InFile(symbol) => symbol.real_value,
+            VisibleEntity::InModule(shared) => shared.properties.real_value,
+            VisibleEntity::External(_) => None,
         }
     }
 
     fn elements(&self, name: &Name) -> Option<Arc<[i64]>> {
-        match self.see(*name)? {
-            Seen::Own(symbol) => symbol.elements.clone(),
-            Seen::Shared(shared) => shared.facts.elements.clone(),
-            Seen::External(_) => None,
+        match self.lookup(*name)? {
+            VisibleEntity::InFile(symbol) => symbol.elements.clone(),
+            VisibleEntity::InModule(shared) => shared.properties.elements.clone(),
+            VisibleEntity::External(_) => None,
         }
     }
 
     fn bounds(&self, name: &Name) -> Option<Vec<Bounds>> {
-        let shape = match self.see(*name)? {
-            Seen::Own(symbol) => symbol.shape.as_ref(),
-            Seen::Shared(shared) => shared.facts.shape.as_ref(),
-            Seen::External(_) => None,
+        let shape = match self.lookup(*name)? {
+            VisibleEntity::InFile(symbol) => symbol.shape.as_ref(),
+            VisibleEntity::InModule(shared) => shared.properties.shape.as_ref(),
+            VisibleEntity::External(_) => None,
         };
         shape.map(|shape| shape.bounds.clone())
     }
 
     fn type_of(&self, name: &Name) -> Option<SymbolType> {
-        match self.see(*name)? {
-            Seen::Own(symbol) => symbol.type_,
-            Seen::Shared(shared) => shared.facts.type_,
-            Seen::External(_) => None,
+        match self.lookup(*name)? {
+            VisibleEntity::InFile(symbol) => symbol.type_,
+            VisibleEntity::InModule(shared) => shared.properties.type_,
+            VisibleEntity::External(_) => None,
         }
     }
 
     fn is_declared(&self, name: &Name) -> bool {
-        match self.see(*name) {
-            Some(Seen::Own(symbol)) => !matches!(symbol.kind, SymbolKind::Intrinsic),
-            Some(Seen::Shared(shared)) => !matches!(shared.facts.kind, SymbolKind::Intrinsic),
-            Some(Seen::External(_)) => true,
+        match self.lookup(*name) {
+            Some(VisibleEntity::InFile(symbol)) => !matches!(symbol.kind, SymbolKind::Intrinsic),
+            Some(VisibleEntity::InModule(shared)) => !matches!(shared.properties.kind, SymbolKind::Intrinsic),
+            Some(VisibleEntity::External(_)) => true,
             None => false,
         }
     }
@@ -525,17 +543,17 @@ impl Environment<Name> for ScopeView<'_> {
 
 impl Resolver<Name> for ScopeView<'_> {
     fn derived_type(&self, name: &Name) -> Option<TypeId> {
-        let declared = match self.see(*name) {
-            Some(Seen::Own(symbol)) => Some((&symbol.kind, symbol.type_)),
-            Some(Seen::Shared(shared)) => Some((&shared.facts.kind, shared.facts.type_)),
-            Some(Seen::External(_)) | None => None,
+        let declared = match self.lookup(*name) {
+            Some(VisibleEntity::InFile(symbol)) => Some((&symbol.kind, symbol.type_)),
+            Some(VisibleEntity::InModule(shared)) => Some((&shared.properties.kind, shared.properties.type_)),
+            Some(VisibleEntity::External(_)) | None => None,
         };
         let declared = declared.filter(|(kind, _)| matches!(kind, SymbolKind::DerivedType));
         let declared = declared.and_then(|(_, type_)| type_?.derived());
-        declared.or_else(|| self.resolved.unseen.find(TypeOwner::Named(*name)))
+        declared.or_else(|| self.resolved.placeholder_types.find(PlaceholderKey::Named(*name)))
     }
 
-    fn own_type(&self, index: u32) -> TypeId {
+    fn derived_type_id(&self, index: u32) -> TypeId {
         TypeId::from_raw(self.resolved.index.type_count() + index)
     }
 }

@@ -10,7 +10,7 @@ use oxc_index::{IndexSlice, IndexVec, index_vec};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::declared::{Accessibility, Declared, DeclaredBinding, DeclaredType, DeclaredUse};
-use super::external::External;
+use super::external::ExternalLibrary;
 use super::symbol::ScopeId;
 
 /// The scope of any statements that lie outside all program units.
@@ -32,7 +32,7 @@ pub(super) struct Scope {
     /// The index in `symbols` of each name.
     pub by_name: FxHashMap<Name, u32>,
     /// Indices into `symbols`, in the order in which statements mention them.
-    pub order: Vec<u32>,
+    pub mention_order: Vec<u32>,
     /// The scope's USE statements.
     pub uses: Vec<DeclaredUse<Name>>,
     /// The scope's PUBLIC and PRIVATE declarations.
@@ -40,11 +40,11 @@ pub(super) struct Scope {
     /// The scope's IMPLICIT rules. They are consulted only if the scope is a program unit.
     pub implicit: ImplicitRules,
     /// The missing include files and unparsed statements that may declare names in this scope.
-    pub unseen: Vec<Unseen>,
+    pub unseen_code: Vec<UnseenCode>,
     /// Assignments of the specification part that look like statement functions.
     pub statement_functions: Vec<StatementId>,
     /// Whether the first executable statement has been passed.
-    pub in_execution: bool,
+    pub in_execution_part: bool,
     /// Whether the scope has a SAVE statement without a list.
     pub saves_all: bool,
     /// Type-bound procedures of a derived type.
@@ -81,9 +81,9 @@ pub(super) enum HostAssociation {
 
 /// Code that could not be read or parsed, and that may declare names.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Unseen {
+pub(super) enum UnseenCode {
     /// The include file of a known library such as MPI, whose names are recognised by their prefixes.
-    Library(&'static External),
+    Library(&'static ExternalLibrary),
     /// A missing include file or an unparsed statement.
     Anything,
 }
@@ -92,16 +92,16 @@ pub(super) enum Unseen {
 #[derive(Clone, Debug, Default)]
 pub(super) struct ImplicitRules {
     /// Whether the unit has IMPLICIT NONE.
-    pub none: bool,
+    pub has_implicit_none: bool,
     /// Letter ranges with their types.
-    pub letters: Vec<(u8, u8, DeclaredType<Name>)>,
+    pub letter_ranges: Vec<(u8, u8, DeclaredType<Name>)>,
 }
 
 impl Scope {
     /// Records that missing or unparsed code may declare names in this scope.
-    pub(super) fn note_unseen(&mut self, unseen: Unseen) {
-        if !self.unseen.contains(&unseen) {
-            self.unseen.push(unseen);
+    pub(super) fn record_unseen_code(&mut self, unseen: UnseenCode) {
+        if !self.unseen_code.contains(&unseen) {
+            self.unseen_code.push(unseen);
         }
     }
 
@@ -113,13 +113,13 @@ impl Scope {
             association,
             symbols: Vec::new(),
             by_name: FxHashMap::default(),
-            order: Vec::new(),
+            mention_order: Vec::new(),
             uses: Vec::new(),
             access: Accessibility::default(),
             implicit: ImplicitRules::default(),
-            unseen: Vec::new(),
+            unseen_code: Vec::new(),
             statement_functions: Vec::new(),
-            in_execution: false,
+            in_execution_part: false,
             saves_all: false,
             bindings: Vec::new(),
         }
@@ -137,17 +137,17 @@ impl Scope {
             self.symbols.push(Declared::new(name, span));
             self.symbols.len() as u32 - 1
         });
-        self.order.push(index);
+        self.mention_order.push(index);
         &mut self.symbols[index as usize]
     }
 
     /// Frees the declared names. They take as much memory as the symbols that replace them.
     pub(super) fn discard_declarations(&mut self) {
-        (self.symbols, self.by_name, self.order) = Default::default();
+        (self.symbols, self.by_name, self.mention_order) = Default::default();
     }
 
     /// Returns the declaration of a name, if there is one.
-    pub(super) fn declared(&self, name: Name) -> Option<&Declared<Name>> {
+    pub(super) fn declaration(&self, name: Name) -> Option<&Declared<Name>> {
         self.symbols.get(*self.by_name.get(&name)? as usize)
     }
 }
@@ -158,14 +158,14 @@ pub(super) struct Scopes {
     /// All scopes. Each scope comes after its enclosing scope.
     pub all: IndexVec<ScopeId, Scope>,
     /// The scope of each statement. The header of a scoping construct belongs to the enclosing scope.
-    pub of_statement: IndexVec<StatementId, ScopeId>,
+    pub by_statement: IndexVec<StatementId, ScopeId>,
     /// The scope that each construct creates, if any. For a construct with guards, this is the scope of the last guard.
-    pub of_construct: IndexVec<ConstructId, Option<ScopeId>>,
+    pub by_construct: IndexVec<ConstructId, Option<ScopeId>>,
 }
 
 impl Scopes {
     /// Returns the scope of a unit.
-    pub(super) fn of_unit(unit: UnitId) -> ScopeId {
+    pub(super) fn for_unit(unit: UnitId) -> ScopeId {
         ScopeId::from_raw(unit.raw() + 1)
     }
 
@@ -185,36 +185,37 @@ impl Scopes {
     }
 
     /// Creates the empty scopes of a tree.
-    pub(super) fn of_tree(tree: &Tree) -> Scopes {
+    pub(super) fn from_tree(tree: &Tree) -> Scopes {
         let mut scopes = Scopes {
             all: index_vec![Scope::new(ScopeKind::File, None, ScopeId::from(0_usize), HostAssociation::Nothing)],
-            of_statement: IndexVec::with_capacity(tree.statements.len()),
-            of_construct: index_vec![None; tree.constructs.len()],
+            by_statement: IndexVec::with_capacity(tree.statements.len()),
+            by_construct: index_vec![None; tree.constructs.len()],
         };
         for (id, unit) in tree.units.iter_enumerated() {
-            let parent = unit.parent.map(Scopes::of_unit);
-            let association = if sees_host(tree, id) { HostAssociation::All } else { HostAssociation::Nothing };
-            scopes.all.push(Scope::new(ScopeKind::Unit(id), parent, Scopes::of_unit(id), association));
+            let parent = unit.parent.map(Scopes::for_unit);
+            let association =
+                if has_host_association(tree, id) { HostAssociation::All } else { HostAssociation::Nothing };
+            scopes.all.push(Scope::new(ScopeKind::Unit(id), parent, Scopes::for_unit(id), association));
         }
         // For each construct, the scope of the statements directly inside it.
         let mut inner_scopes = index_vec![None; tree.constructs.len()];
         for id in tree.statements.indices() {
-            let scope = scopes.place(tree, id, &mut inner_scopes);
-            scopes.of_statement.push(scope);
+            let scope = scopes.assign_scope(tree, id, &mut inner_scopes);
+            scopes.by_statement.push(scope);
         }
         scopes
     }
 
     /// Returns the scope of a statement. If the statement opens a construct or guard that has its own scope, also
     /// creates that scope.
-    fn place(
+    fn assign_scope(
         &mut self,
         tree: &Tree,
         id: StatementId,
         inner_scopes: &mut IndexSlice<ConstructId, [Option<ScopeId>]>,
     ) -> ScopeId {
         let unit = tree.unit_of.get(id).copied().flatten();
-        let unit_scope = unit.map_or(FILE_SCOPE, Scopes::of_unit);
+        let unit_scope = unit.map_or(FILE_SCOPE, Scopes::for_unit);
         let construct = tree.construct_of.get(id).copied().flatten();
         let Some((construct_id, construct)) = construct
             .and_then(|construct_id| Some((construct_id, tree.constructs.get(construct_id)?)))
@@ -238,7 +239,7 @@ impl Scopes {
         if let Some(kind) = kind {
             let scope = self.all.push(Scope::new(kind, Some(outer), unit_scope, HostAssociation::All));
             inner_scopes[construct_id] = Some(scope);
-            self.of_construct[construct_id] = Some(scope);
+            self.by_construct[construct_id] = Some(scope);
             return outer;
         }
         if is_opening {
@@ -250,7 +251,7 @@ impl Scopes {
 
 /// Returns whether a unit has host association without IMPORT, as contained procedures and interface bodies with the
 /// prefix MODULE do.
-fn sees_host(tree: &Tree, unit: UnitId) -> bool {
+fn has_host_association(tree: &Tree, unit: UnitId) -> bool {
     tree.units[unit].kind != UnitKind::InterfaceBody
         || tree.subprogram(unit).is_some_and(|body| body.prefixes.contains(&Prefix::Module))
 }

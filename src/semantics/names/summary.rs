@@ -3,12 +3,12 @@
 use std::collections::HashMap;
 use std::hash::Hasher;
 
-use camfort_syntax::{Name, StatementId, StatementKind, Tree, Unit, UnitId, UnitKind, calls_or_transfers};
+use camfort_syntax::{Name, StatementId, StatementKind, Tree, Unit, UnitId, UnitKind, is_call_or_io};
 use rustc_hash::FxHasher;
 
 use super::declare::Declarations;
 use super::declared::*;
-use super::scopes::{Scopes, Unseen};
+use super::scopes::{Scopes, UnseenCode};
 use super::symbol::ScopeId;
 
 /// Returns a summary of the file's external functions, or `None` if it has none.
@@ -19,7 +19,7 @@ pub(super) fn summary_outside_modules(tree: &Tree) -> Option<ModuleSummary> {
 }
 
 /// Summarises the modules and submodules of a tree, and the code outside them.
-pub(super) fn summaries_of(tree: &Tree, declarations: &Declarations) -> Vec<ModuleSummary> {
+pub(super) fn module_summaries(tree: &Tree, declarations: &Declarations) -> Vec<ModuleSummary> {
     let mut types_of: HashMap<ScopeId, Vec<u32>> = HashMap::new();
     for ((scope, ..), index) in declarations.types.iter().zip(0..) {
         types_of.entry(declarations.scopes.unit_scope(*scope)).or_default().push(index);
@@ -30,7 +30,7 @@ pub(super) fn summaries_of(tree: &Tree, declarations: &Declarations) -> Vec<Modu
             continue;
         }
         let Some((name, host)) = summary_name(tree, unit.opening) else { continue };
-        let scope = Scopes::of_unit(id);
+        let scope = Scopes::for_unit(id);
         let types = types_of.get(&scope).map_or(&[][..], Vec::as_slice);
         let summary = summarise_scope(tree, declarations, scope, types, (name, host));
         summaries.push(ModuleSummary { fingerprint: fingerprint(tree, unit), ..summary });
@@ -51,7 +51,7 @@ fn external_functions(tree: &Tree) -> Vec<ExternalFunction> {
     let descriptions = functions.filter_map(|(id, unit)| {
         let StatementKind::Function(subprogram) = &tree.statements.get(unit.opening?)?.kind else { return None };
         let name = tree.names.text(subprogram.name.name).to_owned();
-        let has_side_effects = !subprogram.is_pure() && acts(tree, id);
+        let has_side_effects = !subprogram.is_pure() && has_call_or_io(tree, id);
         Some(ExternalFunction { name, has_side_effects, fingerprint: fingerprint(tree, unit) })
     });
     descriptions.collect()
@@ -69,10 +69,10 @@ pub fn fingerprint(tree: &Tree, unit: &Unit) -> u64 {
 
 /// Returns whether a unit evidently calls a subroutine or performs I/O. This inspects the text, because the tree may
 /// omit executable statements.
-fn acts(tree: &Tree, unit: UnitId) -> bool {
+fn has_call_or_io(tree: &Tree, unit: UnitId) -> bool {
     let Unit { first, last, .. } = tree.units[unit];
     let statements = tree.unit_of[first..=last].iter().zip(&tree.source.statements[first.index()..=last.index()]);
-    statements.into_iter().any(|(&owner, logical)| owner == Some(unit) && calls_or_transfers(tree.source.text(logical)))
+    statements.into_iter().any(|(&owner, logical)| owner == Some(unit) && is_call_or_io(tree.source.text(logical)))
 }
 
 /// Returns the summary name of the module or submodule that a statement opens: `module` or `ancestor:submodule`. For a
@@ -105,18 +105,18 @@ fn summarise_scope(
     let renumbered: HashMap<u32, u32> = types.iter().copied().zip(0..).collect();
     let symbols = scope.symbols.iter().map(|declared| {
         let mut declared = declared.map(text(&declared.name), &to_text);
-        renumber(&mut declared, &renumbered);
+        renumber_types(&mut declared, &renumbered);
         declared
     });
     let types = types.iter().map(|&index| {
         let mut declared = declared_type(declarations, index).map(&to_text);
-        declared.components.iter_mut().for_each(|component| renumber(component, &renumbered));
+        declared.components.iter_mut().for_each(|component| renumber_types(component, &renumbered));
         declared
     });
     let mut uses: Vec<_> = scope.uses.iter().map(|declared| use_as_text(declared, &text)).collect();
-    for unseen in &scope.unseen {
-        if let Unseen::Library(external) = unseen {
-            uses.push(DeclaredUse::of_all(external.module().to_owned()));
+    for unseen in &scope.unseen_code {
+        if let UnseenCode::Library(external) = unseen {
+            uses.push(DeclaredUse::importing_all(external.module_name().to_owned()));
         }
     }
     ModuleSummary {
@@ -126,12 +126,17 @@ fn summarise_scope(
         uses,
         access: Accessibility {
             default_private: scope.access.default_private,
-            private: scope.access.private.iter().map(|(name, private)| (text(name), *private)).collect(),
+            is_private_by_name: scope
+                .access
+                .is_private_by_name
+                .iter()
+                .map(|(name, private)| (text(name), *private))
+                .collect(),
         },
         symbols: symbols.collect(),
-        order: scope.order.clone(),
+        mention_order: scope.mention_order.clone(),
         types: types.collect(),
-        is_open: scope.unseen.contains(&Unseen::Anything),
+        is_incomplete: scope.unseen_code.contains(&UnseenCode::Anything),
         ..ModuleSummary::default()
     }
 }
@@ -145,12 +150,12 @@ pub(super) fn declared_type(declarations: &Declarations, index: u32) -> Declared
         parent,
         components: scope.symbols.clone(),
         bindings: scope.bindings.clone(),
-        is_open: !scope.unseen.is_empty(),
+        is_incomplete: !scope.unseen_code.is_empty(),
     }
 }
 
 /// Replaces the indices of the derived types that a declaration refers to.
-pub(super) fn renumber<N>(declared: &mut Declared<N>, numbers: &HashMap<u32, u32>) {
+pub(super) fn renumber_types<N>(declared: &mut Declared<N>, numbers: &HashMap<u32, u32>) {
     if let DeclaredKind::DerivedType(index) = &mut declared.kind
         && let Some(&new) = numbers.get(index)
     {

@@ -41,11 +41,11 @@ pub struct Symbol {
     pub kind: SymbolKind,
     /// The symbol's declared or implicit type. For a function, this is the type of the result.
     pub type_: Option<SymbolType>,
-    /// The symbol's shape, if it is an array. For an undeclared name (`declared` is `None` and `use_associated` is
+    /// The symbol's shape, if it is an array. For an undeclared name (`declaration_span` is `None` and `use_associated` is
     /// false), the shape is inferred from the name's use on the left side of an assignment.
     pub shape: Option<Shape>,
     /// The location of the symbol's first declaration in this file, or `None` for implicit and use-associated names.
-    pub declared: Option<Span>,
+    pub declaration_span: Option<Span>,
     /// Whether the name is undeclared and may come from a missing module or include file, or from an unparsed
     /// statement.
     pub is_doubtful: bool,
@@ -79,7 +79,7 @@ pub struct Symbol {
     /// Whether the variable is PROTECTED, so that only its own module may define it.
     pub is_protected: bool,
     /// Whether the variable is in an EQUIVALENCE set, or is a Cray pointee.
-    pub equivalenced: bool,
+    pub is_equivalenced: bool,
     /// Another visible symbol for the same module variable, under another name or from an enclosing scope.
     pub same_as: Option<SymbolId>,
     /// The elements of a named constant that is an array of integers of rank 1.
@@ -133,7 +133,7 @@ pub enum SymbolKind {
         /// The specific procedures' names, in order.
         specifics: Arc<[String]>,
         /// The interface of the specific procedure that has the same name as the generic, if there is one.
-        namesake: Option<Arc<ProcedureInterface>>,
+        namesake_interface: Option<Arc<ProcedureInterface>>,
     },
     /// The name of a module or submodule, as seen inside that unit.
     Module,
@@ -150,7 +150,7 @@ pub enum SymbolKind {
         /// The index of the `name => selector` pair that introduces this name, within its statement.
         index: u32,
         /// The selector's variable, if the selector is a plain name.
-        whole: Option<SymbolId>,
+        whole_variable: Option<SymbolId>,
     },
     /// A name from a missing module or include file, or from an unparsed statement.
     Unknown,
@@ -248,7 +248,7 @@ pub enum BaseType {
 impl BaseType {
     /// Returns whether the type is CHARACTER, REAL or COMPLEX, in any precision. A value of such a type is never an
     /// array size.
-    pub fn is_data(self) -> bool {
+    pub fn is_character_or_floating(self) -> bool {
         SymbolType::plain(self).intrinsic().is_some_and(|type_| type_.category.is_data())
     }
 }
@@ -274,7 +274,7 @@ pub struct Shape {
 
 impl Shape {
     /// Creates a shape with unknown bounds.
-    pub fn of_rank(rank: usize) -> Self {
+    pub fn with_rank(rank: usize) -> Self {
         Shape {
             rank: rank.min(usize::from(u8::MAX)) as u8,
             bounds: Vec::new(),
@@ -309,7 +309,7 @@ pub struct ProcedureInterface {
     /// Whether this is an interface body for an external procedure that the linker finds by its Fortran name.
     pub is_external: bool,
     /// Whether this is the interface body of a procedure with BIND(C).
-    pub is_bound: bool,
+    pub is_bind_c: bool,
 }
 
 impl ProcedureInterface {
@@ -317,13 +317,13 @@ impl ProcedureInterface {
     /// variables only through BIND or a pointer (Fortran 2023, 18.9), unless it receives a procedure to call.
     pub fn changes_arguments_only(&self) -> bool {
         let is_intrinsic = |type_: SymbolType| type_.derived().is_none() && type_.base != BaseType::Unknown;
-        self.is_bound && self.dummies.iter().all(|dummy| !dummy.is_procedure && dummy.type_.is_some_and(is_intrinsic))
+        self.is_bind_c && self.dummies.iter().all(|dummy| !dummy.is_procedure && dummy.type_.is_some_and(is_intrinsic))
     }
 
     /// Returns the dummy argument that corresponds to an actual argument.
     pub fn dummy_for(&self, argument: &Argument, position: usize, names: &NameTable) -> Option<&InterfaceDummy> {
         let dummies = self.dummies.iter().map(|dummy| dummy.name.as_str());
-        self.dummies.get(argument.dummy(position, dummies, names)?)
+        self.dummies.get(argument.dummy_index(position, dummies, names)?)
     }
 }
 
@@ -337,7 +337,7 @@ pub struct InterfaceDummy {
     /// The shape, if the dummy argument or result is an array. Bounds that depend on other dummy arguments are unknown.
     pub shape: Option<Shape>,
     /// The attributes of the dummy argument or result, including INTENT.
-    pub properties: Properties,
+    pub attributes: Properties,
     /// Whether this is a dummy procedure.
     pub is_procedure: bool,
 }
@@ -351,7 +351,7 @@ pub struct DerivedTypeTable {
     pub parent: Option<TypeId>,
     /// Whether the type may have further components, because its parent type was not found or its definition contains
     /// an unparsed statement.
-    pub is_open: bool,
+    pub is_incomplete: bool,
     /// Components in order, without inherited ones.
     pub components: Vec<TypeComponent>,
     /// The module that defines the type, or `None` if the type is not defined in a module.
@@ -381,7 +381,7 @@ pub struct TypeComponent {
     /// The component's shape, if it is an array.
     pub shape: Option<Shape>,
     /// The component's attributes.
-    pub properties: Properties,
+    pub attributes: Properties,
     /// Whether the component is a procedure pointer.
     pub is_procedure: bool,
 }

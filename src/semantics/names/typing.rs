@@ -204,7 +204,7 @@ impl ExpressionContext<'_> {
         // These names have the type of their first letter, which says nothing about them.
         let is_untyped = symbol.is_doubtful
             || matches!(symbol.kind, SymbolKind::Generic { .. })
-            || matches!(self.resolved.class_of(id, first), PartClass::Intrinsic | PartClass::Unknown);
+            || matches!(self.resolved.classify_first_part(id, first), PartClass::Intrinsic | PartClass::Unknown);
         let type_ = self.resolved.type_of(self.tree, self.statement, reference).filter(|_| !is_untyped)?;
         (!matches!(type_.base, BaseType::Byte | BaseType::Unlimited | BaseType::Unknown)).then_some(type_)
     }
@@ -274,7 +274,7 @@ impl ExpressionContext<'_> {
             (ResultType::Other, _) => return None,
         };
         if let Some(kind) = function.argument("kind", list, names) {
-            type_.kind = TypeKind::from_value(self.constant(kind));
+            type_.kind = TypeKind::from_value(self.integer_constant(kind));
         }
         Some(type_)
     }

@@ -11,7 +11,7 @@ use super::symbol::{DerivedTypeTable, MemberIndex, TypeComponent, TypeId};
 
 /// The identity of a type whose declaration was not found.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub(super) enum TypeOwner {
+pub(super) enum PlaceholderKey {
     /// A type that is identified by its name.
     Named(Name),
     /// A type that is identified by the name of the variables that have it.
@@ -24,36 +24,36 @@ pub(super) enum TypeOwner {
 
 /// The derived types of a file whose declarations were not found.
 #[derive(Clone, Debug, Default)]
-pub(super) struct UnseenTypes {
+pub(super) struct PlaceholderTypes {
     /// The id of the first type in this table.
-    first: u32,
+    first_id: u32,
     tables: Vec<DerivedTypeTable>,
-    by_owner: FxHashMap<TypeOwner, TypeId>,
+    by_key: FxHashMap<PlaceholderKey, TypeId>,
 }
 
-impl UnseenTypes {
+impl PlaceholderTypes {
     /// Creates an empty table whose ids start at `first`.
     pub(super) fn starting_at(first: u32) -> Self {
-        UnseenTypes { first, ..UnseenTypes::default() }
+        PlaceholderTypes { first_id: first, ..PlaceholderTypes::default() }
     }
 
     /// Returns the id of the placeholder type that `owner` identifies, if it has been created.
-    pub(super) fn find(&self, owner: TypeOwner) -> Option<TypeId> {
-        self.by_owner.get(&owner).copied()
+    pub(super) fn find(&self, owner: PlaceholderKey) -> Option<TypeId> {
+        self.by_key.get(&owner).copied()
     }
 
     /// Returns the components of a type, as inferred from their uses.
     pub(super) fn table(&self, id: TypeId) -> Option<&DerivedTypeTable> {
-        self.tables.get(id.raw().checked_sub(self.first)? as usize)
+        self.tables.get(id.raw().checked_sub(self.first_id)? as usize)
     }
 
     /// Returns the id of the placeholder type that `owner` identifies. If necessary, creates the type and calls `title`
     /// for its name.
-    pub(super) fn enter(&mut self, owner: TypeOwner, title: impl FnOnce() -> String) -> TypeId {
-        let next = TypeId::from_raw(self.first + self.tables.len() as u32);
-        let id = *self.by_owner.entry(owner).or_insert(next);
+    pub(super) fn intern(&mut self, owner: PlaceholderKey, title: impl FnOnce() -> String) -> TypeId {
+        let next = TypeId::from_raw(self.first_id + self.tables.len() as u32);
+        let id = *self.by_key.entry(owner).or_insert(next);
         if id == next {
-            self.tables.push(DerivedTypeTable { name: title(), is_open: true, ..DerivedTypeTable::default() });
+            self.tables.push(DerivedTypeTable { name: title(), is_incomplete: true, ..DerivedTypeTable::default() });
         }
         id
     }
@@ -64,8 +64,8 @@ impl UnseenTypes {
     }
 
     /// Adds a component to a type.
-    pub(super) fn add(&mut self, id: TypeId, component: TypeComponent) {
-        let position = id.raw().checked_sub(self.first).map(|offset| offset as usize);
+    pub(super) fn add_component(&mut self, id: TypeId, component: TypeComponent) {
+        let position = id.raw().checked_sub(self.first_id).map(|offset| offset as usize);
         if let Some(table) = position.and_then(|position| self.tables.get_mut(position)) {
             let index = MemberIndex::Component(table.components.len() as u32);
             table.by_name.insert(component.name.clone(), index);

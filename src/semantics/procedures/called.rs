@@ -6,7 +6,7 @@ use camfort_syntax::{Argument, ExpressionKind, Intent, Part, Reference};
 
 use super::effects::EffectCollector;
 use super::known::{ArgumentEffect, ArgumentEffects};
-use crate::flow::{DefinitionKind, canonical, scalar_of};
+use crate::flow::{DefinitionKind, canonical_symbol, scalar_variable};
 use crate::names::{InterfaceDummy, PassedObject, ProcedureInterface, SymbolId, SymbolKind};
 
 impl<'t> EffectCollector<'t> {
@@ -19,15 +19,15 @@ impl<'t> EffectCollector<'t> {
         }
         let Some((last, before)) = procedure.parts.split_last() else { return };
         before.iter().flat_map(Part::all_lists).for_each(|list| walk_list(self, list, Access::Read));
-        let dummies = self.dummies(procedure);
+        let dummies = self.dummy_effects(procedure);
         self.in_call = true;
         if !before.is_empty() {
             self.passed_object(procedure);
         }
         for (position, argument) in last.lists.iter().flat_map(|list| &list.items).enumerate() {
             let names = dummies.iter().map(|(name, _)| name.as_str());
-            let dummy = argument.dummy(position, names, &self.tree.names).and_then(|index| dummies.get(index));
-            let effect = dummy.map_or(ArgumentEffect::of_intent(None), |&(_, effect)| effect);
+            let dummy = argument.dummy_index(position, names, &self.tree.names).and_then(|index| dummies.get(index));
+            let effect = dummy.map_or(ArgumentEffect::from_intent(None), |&(_, effect)| effect);
             if let Some(scalar) = self.plain_variable(argument) {
                 self.scalar_argument(scalar, effect);
                 continue;
@@ -38,7 +38,7 @@ impl<'t> EffectCollector<'t> {
                 ArgumentEffect { kills: false, .. } => Access::Argument,
             };
             walk_argument(self, argument, access);
-            self.uses_argument(argument, effect);
+            self.record_argument_uses(argument, effect);
         }
         self.in_call = false;
     }
@@ -47,71 +47,71 @@ impl<'t> EffectCollector<'t> {
     fn plain_variable(&self, argument: &Argument) -> Option<SymbolId> {
         let reference = argument.reference()?;
         let symbol = self.resolved.symbol_at(self.id, reference.as_name()?.name)?;
-        self.resolved.symbol(symbol).is_scalar_variable().then(|| canonical(self.resolved, symbol))
+        self.resolved.symbol(symbol).is_scalar_variable().then(|| canonical_symbol(self.resolved, symbol))
     }
 
     /// Records the effect of a call on an argument that is a plain scalar name.
     fn scalar_argument(&mut self, symbol: SymbolId, effect: ArgumentEffect) {
         if effect.changes {
-            self.define_symbol(symbol, DefinitionKind::Called, effect.kills && self.is_certain);
+            self.define_symbol(symbol, DefinitionKind::CallArgument, effect.kills && self.is_certain);
         }
         if effect.reads {
-            self.uses((symbol, Vec::new()), true);
+            self.record_use((symbol, Vec::new()), true);
         }
     }
 
     /// Records that a call such as `call a%f()` may pass and change its object `a`.
     fn passed_object(&mut self, procedure: &Reference) {
         let bound = self.resolved.binding_of(self.tree, self.id, procedure);
-        let is_passed = bound.as_ref().is_none_or(|bound| *bound.passed != PassedObject::Nowhere);
+        let is_passed = bound.as_ref().is_none_or(|bound| *bound.passed_object != PassedObject::NoPass);
         let object = || Reference { parts: procedure.parts.iter().rev().skip(1).rev().cloned().collect() };
         let object = bound.map_or_else(object, |bound| bound.object);
         if is_passed {
             self.define(&object, DefinitionKind::Other, false);
-            if let Some(scalar) = scalar_of(self.tree, self.resolved, self.id, &object) {
-                self.uses(scalar, true);
+            if let Some(scalar) = scalar_variable(self.tree, self.resolved, self.id, &object) {
+                self.record_use(scalar, true);
             }
         }
     }
 
     /// Records the scalars that an argument uses. An output argument uses only the scalars in its subscripts.
-    fn uses_argument(&mut self, argument: &'t Argument, effect: ArgumentEffect) {
+    fn record_argument_uses(&mut self, argument: &'t Argument, effect: ArgumentEffect) {
         match argument.expression().map(|value| (value, &value.kind)) {
             Some((_, ExpressionKind::Reference(reference))) if !effect.reads => {
-                walk_indices(reference, &mut |index| self.uses_scalar(index, true));
+                walk_indices(reference, &mut |index| self.record_scalar_use(index, true));
             }
-            Some((value, _)) => self.uses_value(value, |_, _| {}),
+            Some((value, _)) => self.record_value_uses(value, |_, _| {}),
             None => {}
         }
     }
 
     /// Returns the effect on each dummy argument of a procedure whose body or interface is known.
-    fn dummies(&self, procedure: &Reference) -> ArgumentEffects {
+    fn dummy_effects(&self, procedure: &Reference) -> ArgumentEffects {
         let effects = |interface: &ProcedureInterface| -> ArgumentEffects {
             let intent = |dummy: &InterfaceDummy| {
-                if dummy.properties.value { Some(Intent::In) } else { dummy.properties.intent }
+                if dummy.attributes.value { Some(Intent::In) } else { dummy.attributes.intent }
             };
-            let effect = |dummy: &InterfaceDummy| ArgumentEffect::of_intent(intent(dummy));
+            let effect = |dummy: &InterfaceDummy| ArgumentEffect::from_intent(intent(dummy));
             interface.dummies.iter().map(|dummy| (dummy.name.clone(), effect(dummy))).collect()
         };
         let [part] = procedure.parts.as_slice() else {
             let bound = self.resolved.binding_of(self.tree, self.id, procedure);
             let interface = bound.as_ref().and_then(|bound| self.resolved.interface_of_bound(bound));
             let dummy_effects = interface.map_or(Vec::new(), |interface| effects(&interface));
-            return match bound.map(|bound| bound.passed.clone()) {
+            return match bound.map(|bound| bound.passed_object.clone()) {
                 Some(PassedObject::First) => dummy_effects.into_iter().skip(1).collect(),
                 Some(PassedObject::Named(object_dummy)) => {
                     dummy_effects.into_iter().filter(|(name, _)| *name != object_dummy).collect()
                 }
-                Some(PassedObject::Nowhere) | None => dummy_effects,
+                Some(PassedObject::NoPass) | None => dummy_effects,
             };
         };
         if let Some(intrinsic) = self.intrinsic(procedure) {
-            let effect = |dummy: &intrinsics::IntrinsicDummy| ArgumentEffect::of_intent(Some(dummy.intent));
+            let effect = |dummy: &intrinsics::IntrinsicDummy| ArgumentEffect::from_intent(Some(dummy.intent));
             return intrinsic.arguments.iter().map(|dummy| (dummy.name.to_owned(), effect(dummy))).collect();
         }
         let Some(symbol) = self.resolved.symbol_at(self.id, part.name.name) else { return Vec::new() };
-        if let Some(known_effects) = (self.known.arguments)(symbol) {
+        if let Some(known_effects) = (self.known.argument_effects)(symbol) {
             return known_effects;
         }
         self.resolved.symbol(symbol).kind.interface().map_or(Vec::new(), |interface| effects(interface))

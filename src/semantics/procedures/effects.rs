@@ -10,35 +10,35 @@ use camfort_syntax::{
 };
 
 use super::known::KnownProcedures;
-use super::namelist::{namelist_read, namelist_symbols};
+use super::namelist::{namelist_symbols, transferred_namelist};
 use crate::flow::{
-    Definition, DefinitionKind, Effects, FlowPosition, Use, canonical, is_statement_function, may_be_scalar,
-    names_in_text, scalar_at, scalar_of, selector_of,
+    Definition, DefinitionKind, Effects, FlowPosition, Use, canonical_symbol, is_statement_function, may_be_scalar,
+    names_in_text, scalar_variable, scalar_variable_with_symbol, selector_of,
 };
 use crate::names::{BaseType, PartClass, Resolved, SymbolId, SymbolKind};
 
 /// Collects the effects of a unit's own statements.
 pub fn effects(tree: &Tree, resolved: &Resolved, statements: &[StatementId]) -> Effects {
-    let known_procedures = KnownProcedures { changes_nothing: &|_| false, arguments: &|_| None };
-    effects_knowing(tree, resolved, statements, &known_procedures)
+    let known_procedures = KnownProcedures { changes_nothing: &|_| false, argument_effects: &|_| None };
+    effects_with_known_callees(tree, resolved, statements, &known_procedures)
 }
 
 /// Like [`effects`], but also uses the facts about callees in `known_procedures`.
-pub fn effects_knowing(
+pub fn effects_with_known_callees(
     tree: &Tree,
     resolved: &Resolved,
     statements: &[StatementId],
     known_procedures: &KnownProcedures<'_>,
 ) -> Effects {
-    let results = results(tree, resolved, statements);
+    let results = result_variables(tree, resolved, statements);
     let mut collector = EffectCollector {
         tree,
         resolved,
         known: known_procedures,
         id: StatementId::default(),
         position: FlowPosition::default(),
-        results,
-        called: Vec::new(),
+        result_variables: results,
+        function_references: Vec::new(),
         is_certain: true,
         in_call: false,
         effects: Effects::with_capacity(statements.len()),
@@ -48,19 +48,19 @@ pub fn effects_knowing(
         collector.id = id;
         collector.statement(&tree.statements[id]);
         if position + 1 == statements.len() {
-            collector.returns();
+            collector.record_result_uses();
         }
-        collector.effects.use_once(position);
+        collector.effects.deduplicate_uses(position);
     }
     let mut effects = collector.effects;
-    effects.define_parts_and_wholes();
+    effects.add_implied_definitions();
     effects.sort_changes();
     effects
 }
 
 /// Returns the variables that hold a procedure's results. For a function, these are its result variables and those of
 /// its ENTRY statements. For a subroutine, they are the scalar dummy arguments that it may change, except structures.
-fn results(tree: &Tree, resolved: &Resolved, statements: &[StatementId]) -> Vec<SymbolId> {
+fn result_variables(tree: &Tree, resolved: &Resolved, statements: &[StatementId]) -> Vec<SymbolId> {
     let Some(&last) = statements.last() else { return Vec::new() };
     let mut results = Vec::new();
     for &id in statements {
@@ -100,9 +100,9 @@ pub(super) struct EffectCollector<'t> {
     pub(super) id: StatementId,
     pub(super) position: FlowPosition,
     /// The variables that hold the unit's results.
-    results: Vec<SymbolId>,
+    result_variables: Vec<SymbolId>,
     /// The references to functions in the statement.
-    called: Vec<&'t Part>,
+    function_references: Vec<&'t Part>,
     /// Whether the statement is executed whenever it is reached. The action of a logical IF is not.
     pub(super) is_certain: bool,
     /// Whether the variable that is being defined is an argument of a CALL.
@@ -123,7 +123,7 @@ impl<'t> StatementVisitor<'t> for EffectCollector<'t> {
     }
 
     /// Records that an unparsed statement may define every name in its text and call anything.
-    fn not_understood(&mut self) {
+    fn unparsed_statement(&mut self) {
         self.effects.calls.push(self.position);
         let statement = &self.tree.statements[self.id];
         for name in names_in_text(self.tree, statement) {
@@ -168,7 +168,7 @@ impl<'t> Visitor<'t> for EffectCollector<'t> {
         if access == Access::Called {
             return self.call(reference);
         }
-        self.note_call(reference);
+        self.record_call(reference);
         match access {
             Access::Assigned | Access::DoVariable | Access::PointerAssigned | Access::Nullified | Access::Input => {
                 self.define(reference, DefinitionKind::Other, self.is_certain)
@@ -194,7 +194,7 @@ impl<'t> Visitor<'t> for EffectCollector<'t> {
 
     fn expression(&mut self, expression: &'t Expression, access: Access) {
         if access == Access::Selector {
-            walk_subexpressions(expression, &mut |inner| self.uses_scalar(inner, false));
+            walk_subexpressions(expression, &mut |inner| self.record_scalar_use(inner, false));
         }
         // The list of an implied DO may be empty.
         let is_certain = self.is_certain && !matches!(expression.kind, ExpressionKind::ImpliedDo(_));
@@ -208,12 +208,12 @@ impl<'t> EffectCollector<'t> {
     fn statement(&mut self, statement: &'t Statement) {
         self.kind(&statement.kind);
         // The preprocessor may change this assignment, so it may define more variables, and its value is unknown.
-        if matches!(statement.kind, StatementKind::Assignment { .. }) && self.tree.hides(self.id) {
+        if matches!(statement.kind, StatementKind::Assignment { .. }) && self.tree.is_fypp_generated(self.id) {
             for name in names_in_text(self.tree, statement) {
                 self.define_name(name, DefinitionKind::Unparsed, false);
             }
         }
-        self.function_calls();
+        self.record_function_effects();
     }
 
     fn kind(&mut self, kind: &'t StatementKind) {
@@ -227,13 +227,13 @@ impl<'t> EffectCollector<'t> {
             Kind::InputOutput(transfer) => self.transfer(transfer, kind),
             Kind::Return(_) => {
                 walk_statement(self, kind);
-                self.returns();
+                self.record_result_uses();
             }
             Kind::If { condition, .. }
             | Kind::IfThen(condition)
             | Kind::ElseIf(condition, _)
             | Kind::SelectCase(condition) => {
-                self.tests(condition);
+                self.record_condition_uses(condition);
                 walk_statement(self, kind);
             }
             // The access of each of their names determines what these do.
@@ -280,20 +280,20 @@ impl<'t> EffectCollector<'t> {
 
     /// Records the integer scalars in a condition as used, because a test such as `if (i == n)` may select an iteration
     /// of a loop.
-    fn tests(&mut self, condition: &Expression) {
+    fn record_condition_uses(&mut self, condition: &Expression) {
         walk_subexpressions(condition, &mut |inner| {
             let Some((symbol, components)) = self.scalar(inner) else { return };
             if self.resolved.symbol(symbol).type_.is_some_and(|type_| type_.is_integer()) {
-                self.uses((symbol, components), false);
+                self.record_use((symbol, components), false);
             }
         });
     }
 
     /// Records a use of the unit's result variables, because their values are returned to the caller.
-    fn returns(&mut self) {
-        let results = std::mem::take(&mut self.results);
-        results.iter().for_each(|&symbol| self.uses((symbol, Vec::new()), true));
-        self.results = results;
+    fn record_result_uses(&mut self) {
+        let results = std::mem::take(&mut self.result_variables);
+        results.iter().for_each(|&symbol| self.record_use((symbol, Vec::new()), true));
+        self.result_variables = results;
     }
 
     /// Records an input/output statement. If the statement may end before reading all items, no item is certainly
@@ -307,7 +307,7 @@ impl<'t> EffectCollector<'t> {
         walk_statement(self, kind);
         self.is_certain = before;
         if transfer.operation.is_input()
-            && let Some(group) = namelist_read(self.tree, self.resolved, self.id, transfer)
+            && let Some(group) = transferred_namelist(self.tree, self.resolved, self.id, transfer)
         {
             self.namelist(group);
         }
@@ -335,25 +335,25 @@ impl<'t> EffectCollector<'t> {
     }
 
     fn assignment(&mut self, target: &'t Reference, value: &'t Expression) {
-        self.define(target, DefinitionKind::Assigned, self.is_certain);
-        self.uses_value(value, Self::note_call);
+        self.define(target, DefinitionKind::Assignment, self.is_certain);
+        self.record_value_uses(value, Self::record_call);
         walk_indices(target, &mut |expression| {
-            self.uses_scalar(expression, true);
-            self.note_call_in(expression);
+            self.record_scalar_use(expression, true);
+            self.record_call_in(expression);
         });
     }
 
     /// Records the scalars that flow into the value of an expression, and passes the expression's other references to
     /// `visit_reference`.
-    pub(super) fn uses_value(&mut self, value: &'t Expression, visit_reference: fn(&mut Self, &'t Reference)) {
+    pub(super) fn record_value_uses(&mut self, value: &'t Expression, visit_reference: fn(&mut Self, &'t Reference)) {
         // The statement functions that the value refers to, directly or through others.
         let mut functions: Vec<StatementId> = Vec::new();
         walk_subexpressions(value, &mut |expression| {
             let ExpressionKind::Reference(reference) = &expression.kind else { return };
-            match scalar_of(self.tree, self.resolved, self.id, reference) {
-                Some(scalar) => self.uses(scalar, true),
+            match scalar_variable(self.tree, self.resolved, self.id, reference) {
+                Some(scalar) => self.record_use(scalar, true),
                 None => {
-                    self.note_statement_function(expression, &mut functions);
+                    self.collect_statement_function(expression, &mut functions);
                     visit_reference(self, reference);
                 }
             }
@@ -367,9 +367,9 @@ impl<'t> EffectCollector<'t> {
             };
             walk_subexpressions(value, &mut |expression| {
                 if !is_dummy_of(target, expression) {
-                    self.uses_scalar(expression, true);
+                    self.record_scalar_use(expression, true);
                 }
-                self.note_statement_function(expression, &mut functions);
+                self.collect_statement_function(expression, &mut functions);
             });
         }
     }
@@ -377,11 +377,11 @@ impl<'t> EffectCollector<'t> {
     /// Returns the scalar variable that an expression denotes.
     fn scalar(&self, expression: &Expression) -> Option<(SymbolId, Vec<Name>)> {
         let ExpressionKind::Reference(reference) = &expression.kind else { return None };
-        scalar_of(self.tree, self.resolved, self.id, reference)
+        scalar_variable(self.tree, self.resolved, self.id, reference)
     }
 
     /// If an expression references a statement function, adds the statement that defines the function to `definitions`.
-    fn note_statement_function(&self, expression: &Expression, definitions: &mut Vec<StatementId>) {
+    fn collect_statement_function(&self, expression: &Expression, definitions: &mut Vec<StatementId>) {
         let ExpressionKind::Reference(reference) = &expression.kind else { return };
         let Some(first) = reference.parts.first().filter(|first| !first.lists.is_empty()) else { return };
         let symbol = self.resolved.symbol_at(self.id, first.name.name);
@@ -394,15 +394,15 @@ impl<'t> EffectCollector<'t> {
     }
 
     /// Records that the statement uses a scalar, and whether the scalar's value flows into the statement's results.
-    pub(super) fn uses(&mut self, (symbol, components): (SymbolId, Vec<Name>), flows: bool) {
+    pub(super) fn record_use(&mut self, (symbol, components): (SymbolId, Vec<Name>), flows: bool) {
         let variable = self.effects.variables.intern(symbol, components);
-        self.effects.uses.push(Use { position: self.position, variable, flows });
+        self.effects.uses.push(Use { position: self.position, variable, is_data_flow: flows });
     }
 
     /// Records the use of an expression that is a scalar variable.
-    pub(super) fn uses_scalar(&mut self, expression: &Expression, flows: bool) {
+    pub(super) fn record_scalar_use(&mut self, expression: &Expression, flows: bool) {
         if let Some(scalar) = self.scalar(expression) {
-            self.uses(scalar, flows);
+            self.record_use(scalar, flows);
         }
     }
 
@@ -412,23 +412,24 @@ impl<'t> EffectCollector<'t> {
         let first = target.parts.first().map(|part| part.name.name);
         let Some(symbol) = first.and_then(|name| self.resolved.symbol_at(self.id, name)) else { return };
         if may_be_scalar(target)
-            && let Some((symbol, components)) = scalar_at(self.tree, self.resolved, self.id, target, symbol)
+            && let Some((symbol, components)) =
+                scalar_variable_with_symbol(self.tree, self.resolved, self.id, target, symbol)
         {
             let variable = self.effects.variables.intern(symbol, components);
-            let kind = if self.in_call { DefinitionKind::Called } else { kind };
+            let kind = if self.in_call { DefinitionKind::CallArgument } else { kind };
             // A substring or a parent component leaves the rest of the variable as it was.
             let kills = kills
                 && target.parts.iter().all(|part| part.lists.is_empty())
                 && !target.parts.last().is_some_and(|last| self.resolved.is_parent_component(last));
             self.effects.definitions.push(Definition { position: self.position, variable, kind, kills });
         }
-        self.change(symbol);
+        self.record_change(symbol);
     }
 
     /// Records that a variable may change. For an associate name, the variable that contains its selector may change
     /// too (19.6.7).
-    fn change(&mut self, symbol: SymbolId) {
-        let mut changed = canonical(self.resolved, symbol);
+    fn record_change(&mut self, symbol: SymbolId) {
+        let mut changed = canonical_symbol(self.resolved, symbol);
         self.effects.changes.push((changed, self.position));
         while let Some((statement, selector)) = selector_of(self.tree, self.resolved, changed)
             && let ExpressionKind::Reference(Reference { parts }) = &selector.kind
@@ -436,7 +437,7 @@ impl<'t> EffectCollector<'t> {
             && let Some(variable) = self.resolved.symbol_at(statement, first.name.name)
             && variable != changed
         {
-            changed = canonical(self.resolved, variable);
+            changed = canonical_symbol(self.resolved, variable);
             self.effects.changes.push((changed, self.position));
         }
     }
@@ -449,20 +450,20 @@ impl<'t> EffectCollector<'t> {
 
     /// Records a definition of a variable as a whole. `kills` says whether it certainly replaces the earlier value.
     pub(super) fn define_symbol(&mut self, symbol: SymbolId, kind: DefinitionKind, kills: bool) {
-        let symbol = canonical(self.resolved, symbol);
+        let symbol = canonical_symbol(self.resolved, symbol);
         let variable = self.effects.variables.intern(symbol, Vec::new());
         self.effects.definitions.push(Definition { position: self.position, variable, kind, kills });
-        self.change(symbol);
+        self.record_change(symbol);
     }
 
     /// Records a variable that is passed to a function, which may change it.
-    fn passed(&mut self, expression: &Expression) {
+    fn record_function_argument(&mut self, expression: &Expression) {
         match &expression.kind {
-            ExpressionKind::Reference(reference) => self.define(reference, DefinitionKind::Passed, false),
-            ExpressionKind::PercentFunction(_, inner) => self.passed(inner),
+            ExpressionKind::Reference(reference) => self.define(reference, DefinitionKind::FunctionArgument, false),
+            ExpressionKind::PercentFunction(_, inner) => self.record_function_argument(inner),
             ExpressionKind::Conditional(branches, default_value) => {
-                branches.iter().for_each(|(_, value)| self.passed(value));
-                self.passed(default_value);
+                branches.iter().for_each(|(_, value)| self.record_function_argument(value));
+                self.record_function_argument(default_value);
             }
             // These expressions are plain values.
             ExpressionKind::Literal(_)
@@ -480,14 +481,14 @@ impl<'t> EffectCollector<'t> {
     }
 
     /// Records the function call if the expression itself is one. Calls in its operands and arguments are not recorded.
-    fn note_call_in(&mut self, expression: &'t Expression) {
+    fn record_call_in(&mut self, expression: &'t Expression) {
         if let ExpressionKind::Reference(reference) = &expression.kind {
-            self.note_call(reference);
+            self.record_call(reference);
         }
     }
 
     /// Records the function that a reference calls, excluding nested calls.
-    fn note_call(&mut self, reference: &'t Reference) {
+    fn record_call(&mut self, reference: &'t Reference) {
         if reference.parts.iter().all(|part| part.lists.is_empty()) {
             return;
         }
@@ -495,22 +496,22 @@ impl<'t> EffectCollector<'t> {
         for (part, class) in reference.parts.iter().zip(classes) {
             let symbol = || self.resolved.symbol_at(self.id, part.name.name);
             if class == PartClass::Function && !symbol().is_some_and(|symbol| self.is_pure(symbol)) {
-                self.called.push(part);
+                self.function_references.push(part);
             }
         }
     }
 
     /// Records that the referenced non-intrinsic functions may change their arguments and non-local variables.
-    fn function_calls(&mut self) {
-        if self.called.is_empty() {
+    fn record_function_effects(&mut self) {
+        if self.function_references.is_empty() {
             return;
         }
         self.effects.calls.push(self.position);
-        let functions = std::mem::take(&mut self.called);
+        let functions = std::mem::take(&mut self.function_references);
         for argument in functions.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items) {
             if let ArgumentValue::Expression(value) = &argument.value {
-                self.passed(value);
-                walk_subexpressions(value, &mut |inner| self.uses_scalar(inner, false));
+                self.record_function_argument(value);
+                walk_subexpressions(value, &mut |inner| self.record_scalar_use(inner, false));
             }
         }
     }

@@ -8,7 +8,7 @@ use camfort_syntax::{DummyArgument, Name, Part, Reference, StatementId, Subprogr
 use oxc_index::{IndexSlice, IndexVec};
 use rustc_hash::FxHashMap;
 
-use super::effects::effects_knowing;
+use super::effects::effects_with_known_callees;
 use super::known::{KnownProcedures, NonlocalArrays, NonlocalScalars};
 use super::summaries::Summaries;
 use crate::flow::{Effects, FlowPosition, ImplicitEffect, own_statements};
@@ -18,7 +18,7 @@ use crate::names::{BoundProcedure, Resolved, ScopeKind, Symbol, SymbolId, Symbol
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ProcedureLocation<'a> {
     /// In this file.
-    Here(UnitId),
+    ThisFile(UnitId),
     /// In another file of the project.
     OtherFile {
         /// The file that defines the procedure.
@@ -32,9 +32,9 @@ pub enum ProcedureLocation<'a> {
 
 impl ProcedureLocation<'_> {
     /// Returns the procedure's unit, if it is in this file.
-    pub fn own_unit(self) -> Option<UnitId> {
+    pub fn unit_in_this_file(self) -> Option<UnitId> {
         match self {
-            ProcedureLocation::Here(unit) => Some(unit),
+            ProcedureLocation::ThisFile(unit) => Some(unit),
             ProcedureLocation::OtherFile { .. } => None,
         }
     }
@@ -46,7 +46,7 @@ pub struct FileProcedures<'t> {
     pub tree: &'t Tree,
     /// The resolved names of the file.
     pub resolved: &'t Resolved,
-    own: IndexVec<UnitId, Vec<StatementId>>,
+    statements_by_unit: IndexVec<UnitId, Vec<StatementId>>,
     /// The module procedures and internal procedures, keyed by their symbols in the host.
     by_symbol: FxHashMap<SymbolId, UnitId>,
     /// The external and module procedures, keyed by module and name. `None` if the file has several of that name.
@@ -61,7 +61,7 @@ pub struct FileProcedures<'t> {
     /// A cache of the file's procedures that each unit may reference, each with the position of the reference.
     pub(super) callees: IndexVec<UnitId, OnceCell<Vec<(FlowPosition, UnitId)>>>,
     /// A cache of the implicit effects of the file, in order, each with the statement that it precedes.
-    pub(super) implicit: OnceCell<Vec<(StatementId, ImplicitEffect)>>,
+    pub(super) implicit_effects: OnceCell<Vec<(StatementId, ImplicitEffect)>>,
 }
 
 impl<'t> FileProcedures<'t> {
@@ -70,14 +70,14 @@ impl<'t> FileProcedures<'t> {
         let mut procedures = FileProcedures {
             tree,
             resolved,
-            own: own_statements(tree),
+            statements_by_unit: own_statements(tree),
             by_symbol: FxHashMap::default(),
             by_name: FxHashMap::default(),
             purity: Summaries::default(),
             nonlocal_scalars: tree.units.iter().map(|_| OnceCell::new()).collect(),
             nonlocal_arrays: tree.units.iter().map(|_| OnceCell::new()).collect(),
             callees: tree.units.iter().map(|_| OnceCell::new()).collect(),
-            implicit: OnceCell::new(),
+            implicit_effects: OnceCell::new(),
         };
         for (id, unit) in tree.units.iter_enumerated() {
             let Some(subprogram) = procedures.subprogram(id) else { continue };
@@ -86,7 +86,9 @@ impl<'t> FileProcedures<'t> {
                 let entry = procedures.by_name.entry((module, subprogram.name.name));
                 entry.and_modify(|ambiguous_unit| *ambiguous_unit = None).or_insert(Some(id));
             }
-            let host_scope = procedures.own[id].last().and_then(|&last| resolved.parent_scope(resolved.scope_of(last)));
+            let host_scope = procedures.statements_by_unit[id]
+                .last()
+                .and_then(|&last| resolved.parent_scope(resolved.scope_of(last)));
             if unit.parent.is_some()
                 && let Some(symbol) = host_scope.and_then(|host_scope| resolved.find(host_scope, subprogram.name.name))
             {
@@ -98,12 +100,12 @@ impl<'t> FileProcedures<'t> {
 
     /// Returns the statements of a unit, excluding those of contained units.
     pub fn statements(&self, unit: UnitId) -> &[StatementId] {
-        &self.own[unit]
+        &self.statements_by_unit[unit]
     }
 
     /// Returns the statements of each unit.
     pub fn all_statements(&self) -> &IndexSlice<UnitId, [Vec<StatementId>]> {
-        &self.own
+        &self.statements_by_unit
     }
 
     /// Returns the procedures that other files may reference, in source order, each with its module (if any) and name.
@@ -127,8 +129,8 @@ impl<'t> FileProcedures<'t> {
     /// Returns the dummy arguments of a procedure of this file in order, each as its lower-case name and whether it is
     /// an array.
     pub fn dummies_of(&self, symbol: SymbolId) -> Option<Vec<(&'t str, bool)>> {
-        let ProcedureLocation::Here(unit) = self.location(symbol)? else { return None };
-        let (subprogram, &last) = (self.subprogram(unit)?, self.own[unit].last()?);
+        let ProcedureLocation::ThisFile(unit) = self.location(symbol)? else { return None };
+        let (subprogram, &last) = (self.subprogram(unit)?, self.statements_by_unit[unit].last()?);
         let (tree, resolved) = (self.tree, self.resolved);
         let dummies = subprogram.dummies.iter().map(|dummy| match dummy {
             DummyArgument::Name(name) => {
@@ -142,7 +144,7 @@ impl<'t> FileProcedures<'t> {
     }
 
     /// Returns the unit of an internal or module procedure of this file, given the procedure's symbol in its host.
-    pub fn inner(&self, symbol: SymbolId) -> Option<UnitId> {
+    pub fn contained_unit(&self, symbol: SymbolId) -> Option<UnitId> {
         self.by_symbol.get(&symbol).copied()
     }
 
@@ -150,8 +152,10 @@ impl<'t> FileProcedures<'t> {
     pub fn location(&self, symbol: SymbolId) -> Option<ProcedureLocation<'_>> {
         let procedure = self.resolved.symbol(symbol);
         // A generic name may also be the name of one of its specific procedures.
-        if let Some(unit) = self.inner(symbol).filter(|_| !matches!(procedure.kind, SymbolKind::Generic { .. })) {
-            return Some(ProcedureLocation::Here(unit));
+        if let Some(unit) =
+            self.contained_unit(symbol).filter(|_| !matches!(procedure.kind, SymbolKind::Generic { .. }))
+        {
+            return Some(ProcedureLocation::ThisFile(unit));
         }
         let is_procedure = matches!(
             procedure.kind,
@@ -163,10 +167,10 @@ impl<'t> FileProcedures<'t> {
         }
         let is_function = !matches!(procedure.kind, SymbolKind::Subroutine { .. });
         if let Some(name) = self.external_name(symbol) {
-            return self.external(name, is_function);
+            return self.external_location(name, is_function);
         }
         let origin = self.resolved.origin(self.tree, symbol)?;
-        self.location_in(origin.module, Some(origin.file), origin.name)
+        self.module_procedure_location(origin.module, Some(origin.file), origin.name)
     }
 
     /// Returns the name of the external procedure that a symbol denotes, or `None` if the symbol is a module procedure.
@@ -177,21 +181,21 @@ impl<'t> FileProcedures<'t> {
             return local_name;
         }
         match procedure.kind.interface()?.is_external {
-            true if procedure.declared.is_some() => local_name,
+            true if procedure.declaration_span.is_some() => local_name,
             true => self.resolved.origin(self.tree, symbol).map(|origin| origin.name),
             false => None,
         }
     }
 
     /// Returns this file's external procedure with the given name, or `Some(None)` if the file has several.
-    pub fn own_external(&self, name: &str) -> Option<Option<UnitId>> {
+    pub fn external_in_this_file(&self, name: &str) -> Option<Option<UnitId>> {
         self.by_name.get(&(None, self.tree.names.get(name)?)).copied()
     }
 
     /// Returns the location of an external procedure in this file, or of an external function in another file.
-    fn external(&self, name: &'t str, is_function: bool) -> Option<ProcedureLocation<'t>> {
-        if let Some(unit) = self.own_external(name) {
-            return unit.map(ProcedureLocation::Here);
+    fn external_location(&self, name: &'t str, is_function: bool) -> Option<ProcedureLocation<'t>> {
+        if let Some(unit) = self.external_in_this_file(name) {
+            return unit.map(ProcedureLocation::ThisFile);
         }
         // The target of a CALL is not a function.
         let file = self.resolved.file_of_external_function(name).filter(|_| is_function)?;
@@ -200,11 +204,16 @@ impl<'t> FileProcedures<'t> {
 
     /// Returns the location of a module procedure. All names are in lower case, and `file` is the file that defines the
     /// module.
-    pub fn location_in(&self, module: &'t str, file: Option<&'t Path>, name: &'t str) -> Option<ProcedureLocation<'t>> {
+    pub fn module_procedure_location(
+        &self,
+        module: &'t str,
+        file: Option<&'t Path>,
+        name: &'t str,
+    ) -> Option<ProcedureLocation<'t>> {
         if let (Some(module_name), Some(name)) = (self.tree.names.get(module), self.tree.names.get(name))
             && let Some(&unit) = self.by_name.get(&(Some(module_name), name))
         {
-            return unit.map(ProcedureLocation::Here);
+            return unit.map(ProcedureLocation::ThisFile);
         }
         Some(ProcedureLocation::OtherFile { file: file?, module: Some(module), name })
     }
@@ -212,45 +221,45 @@ impl<'t> FileProcedures<'t> {
     /// Returns the location of a type-bound procedure, if the procedure is known.
     pub fn location_of_bound<'a>(&'a self, bound: &BoundProcedure<'a>) -> Option<ProcedureLocation<'a>> {
         let (module, name) = bound.procedure?;
-        self.location_in(module, self.resolved.file_of_module(module), name)
+        self.module_procedure_location(module, self.resolved.file_of_module(module), name)
     }
 
     /// Returns the file's procedures that a unit references, once per reference.
     pub fn referenced_procedures(&self, unit: UnitId) -> Vec<UnitId> {
         let mut callees = Vec::new();
-        for &id in &self.own[unit] {
+        for &id in &self.statements_by_unit[unit] {
             walk_references(&self.tree.names, &self.tree.statements[id].kind, &mut |reference, access| {
                 let is_called = |first: &&Part| access == Access::Called || !first.lists.is_empty();
                 let Some(first) = reference.parts.first().filter(is_called) else { return };
                 let symbol = self.resolved.symbol_at(id, first.name.name);
-                callees.extend(symbol.and_then(|symbol| self.location(symbol)?.own_unit()));
+                callees.extend(symbol.and_then(|symbol| self.location(symbol)?.unit_in_this_file()));
             });
         }
         callees
     }
 
     /// Returns the file's procedures that a reference may call: by name, through a generic name, or through a binding.
-    pub fn candidates(&self, statement: StatementId, reference: &Reference) -> Vec<UnitId> {
+    pub fn candidate_callees(&self, statement: StatementId, reference: &Reference) -> Vec<UnitId> {
         let (tree, resolved) = (self.tree, self.resolved);
         let [part] = reference.parts.as_slice() else {
             let bound = resolved.binding_of(tree, statement, reference);
-            return bound.and_then(|bound| self.location_of_bound(&bound)?.own_unit()).into_iter().collect();
+            return bound.and_then(|bound| self.location_of_bound(&bound)?.unit_in_this_file()).into_iter().collect();
         };
         let Some(symbol) = resolved.symbol_at(statement, part.name.name) else { return Vec::new() };
         let generic = resolved.symbol(symbol);
         let SymbolKind::Generic { specifics, .. } = &generic.kind else {
-            return self.location(symbol).and_then(ProcedureLocation::own_unit).into_iter().collect();
+            return self.location(symbol).and_then(ProcedureLocation::unit_in_this_file).into_iter().collect();
         };
         let origin = resolved.origin(tree, symbol);
         let unit_of = |specific: &String| match origin {
-            Some(origin) => self.location_in(origin.module, None, specific)?.own_unit(),
-            None => self.location(resolved.find(generic.scope, tree.names.get(specific)?)?)?.own_unit(),
+            Some(origin) => self.module_procedure_location(origin.module, None, specific)?.unit_in_this_file(),
+            None => self.location(resolved.find(generic.scope, tree.names.get(specific)?)?)?.unit_in_this_file(),
         };
         specifics.iter().filter_map(unit_of).collect()
     }
 
     /// Returns whether a unit has internal procedures.
-    pub fn has_internal(&self, unit: UnitId) -> bool {
+    pub fn has_internal_procedures(&self, unit: UnitId) -> bool {
         let is_internal =
             |candidate: &Unit| candidate.parent == Some(unit) && candidate.kind != UnitKind::InterfaceBody;
         self.tree.units.iter().any(is_internal)
@@ -264,7 +273,7 @@ impl<'t> FileProcedures<'t> {
     }
 
     /// Collects the effects of a unit's own statements, with additional knowledge about its callees.
-    pub fn effects_knowing(&self, unit: UnitId, known_procedures: &KnownProcedures<'_>) -> Effects {
-        effects_knowing(self.tree, self.resolved, &self.own[unit], known_procedures)
+    pub fn effects_with_known_callees(&self, unit: UnitId, known_procedures: &KnownProcedures<'_>) -> Effects {
+        effects_with_known_callees(self.tree, self.resolved, &self.statements_by_unit[unit], known_procedures)
     }
 }

@@ -20,11 +20,12 @@ pub struct HiddenText<'t> {
 impl<'t> HiddenText<'t> {
     /// Finds the hidden text of a file.
     pub fn new(tree: &'t Tree) -> Self {
-        let unread = tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::NotUnderstood { .. }));
+        let unread = tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::Malformed { .. }));
         let includes = tree.source.missing_includes.iter().filter(|(_, file)| !is_library_header(file));
         let missing = includes.map(|(span, _)| span.start).chain(unread.map(|(span, _)| span.start));
         let unparsed = tree.statements.iter_enumerated().filter(|(id, statement)| {
-            matches!(statement.kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_)) || tree.hides(*id)
+            matches!(statement.kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_))
+                || tree.is_fypp_generated(*id)
         });
         let mut gaps: Vec<u32> = missing.chain(unparsed.map(|(_, statement)| statement.span.start)).collect();
         gaps.sort_unstable();
@@ -50,7 +51,7 @@ impl<'t> HiddenText<'t> {
 
 /// Tests whether a missing include file may hold executable statements. It cannot if it belongs to a known library,
 /// precedes a declaration, or lies between program units.
-pub fn lacks_code(tree: &Tree) -> bool {
+pub fn may_lack_code(tree: &Tree) -> bool {
     let texts = &tree.source.texts;
     tree.source.missing_includes.iter().filter(|(_, file)| external_include(file).is_none()).any(|(span, _)| {
         let text = texts.text_at(span.start);
@@ -81,7 +82,7 @@ fn inactive_names(tree: &Tree) -> FxHashMap<Name, Vec<u32>> {
         let line = tree.source.texts.bytes(*span);
         is_conditional_line(line) || line.get(1..5).is_some_and(|sentinel| sentinel.eq_ignore_ascii_case(b"@cuf"))
     };
-    for span in tree.source.inactive.iter().copied().chain(lines.filter(is_conditional)) {
+    for span in tree.source.inactive_spans.iter().copied().chain(lines.filter(is_conditional)) {
         let text = tree.source.texts.bytes(span).to_ascii_lowercase();
         let words = camfort_source::words(&text).filter_map(|word| std::str::from_utf8(word).ok());
         for name in words.filter_map(|word| tree.names.get(word)) {

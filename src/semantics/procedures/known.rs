@@ -19,7 +19,7 @@ pub struct ArgumentEffect {
 
 impl ArgumentEffect {
     /// Returns the effect that an intent implies.
-    pub fn of_intent(intent: Option<Intent>) -> Self {
+    pub fn from_intent(intent: Option<Intent>) -> Self {
         match intent {
             Some(Intent::In) => ArgumentEffect { changes: false, kills: false, reads: true },
             Some(Intent::Out) => ArgumentEffect { changes: true, kills: true, reads: false },
@@ -36,7 +36,7 @@ pub struct KnownProcedures<'k> {
     /// Returns whether a function that is not declared PURE is nevertheless free of side effects.
     pub changes_nothing: &'k dyn Fn(SymbolId) -> bool,
     /// The effects of a subroutine on its arguments.
-    pub arguments: &'k dyn Fn(SymbolId) -> Option<ArgumentEffects>,
+    pub argument_effects: &'k dyn Fn(SymbolId) -> Option<ArgumentEffects>,
 }
 
 /// The effects of a procedure on scalars of hosts, modules and COMMON blocks.

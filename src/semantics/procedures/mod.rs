@@ -26,11 +26,11 @@ mod summaries;
 #[allow(clippy::wildcard_enum_match_arm, reason = "a test fails on what it does not expect")]
 mod tests;
 
-pub use effects::{effects, effects_knowing};
+pub use effects::{effects, effects_with_known_callees};
 pub use file::{FileProcedures, ProcedureLocation};
-pub use hidden::{HiddenText, lacks_code, parse_fragment};
+pub use hidden::{HiddenText, may_lack_code, parse_fragment};
 pub use known::{ArgumentEffect, ArgumentEffects, KnownProcedures, NonlocalArrays};
-pub use namelist::{namelist_members, namelist_read, namelist_symbols};
+pub use namelist::{namelist_members, namelist_symbols, transferred_namelist};
 pub use sharing::{Sharing, common_members, listed_names};
 pub use stops::{StopReport, is_error_message, literal_text, opening_message};
 pub use summaries::{Dependencies, Summaries};

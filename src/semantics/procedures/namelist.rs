@@ -6,7 +6,7 @@ use camfort_syntax::{ExpressionKind, InputOutput, Name, StatementId, StatementKi
 use crate::names::{Resolved, SymbolId, SymbolKind};
 
 /// Returns the namelist group that a statement reads or writes.
-pub fn namelist_read(tree: &Tree, resolved: &Resolved, id: StatementId, transfer: &InputOutput) -> Option<Name> {
+pub fn transferred_namelist(tree: &Tree, resolved: &Resolved, id: StatementId, transfer: &InputOutput) -> Option<Name> {
     let group = transfer.control.iter().enumerate().find_map(|(position, control)| {
         let value = control.value.as_ref()?;
         let ExpressionKind::Reference(reference) = &value.kind else { return None };

@@ -10,7 +10,7 @@ use camfort_syntax::{StatementId, UnitId};
 
 use super::file::FileProcedures;
 use super::known::{NonlocalArrays, NonlocalScalars};
-use crate::flow::{Definition, DefinitionKind, Effects, FlowPosition, Use, canonical};
+use crate::flow::{Definition, DefinitionKind, Effects, FlowPosition, Use, canonical_symbol};
 use crate::names::{PartClass, SymbolId, SymbolKind};
 
 impl FileProcedures<'_> {
@@ -18,7 +18,9 @@ impl FileProcedures<'_> {
     /// visible under the same names at `statement` are included.
     pub fn nonlocal_arrays(&self, statement: StatementId, procedures: Vec<UnitId>) -> NonlocalArrays {
         let arrays = self.with_callees(procedures).into_iter().flat_map(|unit| self.own_nonlocal_arrays(unit));
-        arrays.filter_map(|(symbol, path)| Some((self.seen_as(statement, *symbol)?, path.clone()))).collect()
+        arrays
+            .filter_map(|(symbol, path)| Some((self.corresponding_symbol(statement, *symbol)?, path.clone())))
+            .collect()
     }
 
     /// Returns the non-local scalars that the given procedures and their callees in this file define and use. Only
@@ -27,8 +29,12 @@ impl FileProcedures<'_> {
         let mut scalars = NonlocalScalars::default();
         for unit in self.with_callees(procedures) {
             let unit_scalars = self.own_nonlocal_scalars(unit);
-            scalars.defined.extend(unit_scalars.defined.iter().filter_map(|&symbol| self.seen_as(statement, symbol)));
-            scalars.used.extend(unit_scalars.used.iter().filter_map(|&symbol| self.seen_as(statement, symbol)));
+            scalars
+                .defined
+                .extend(unit_scalars.defined.iter().filter_map(|&symbol| self.corresponding_symbol(statement, symbol)));
+            scalars
+                .used
+                .extend(unit_scalars.used.iter().filter_map(|&symbol| self.corresponding_symbol(statement, symbol)));
         }
         scalars
     }
@@ -45,10 +51,10 @@ impl FileProcedures<'_> {
 
     /// Given a callee's non-local variable, returns the variable with the same name at `statement`, if both may be the
     /// same variable.
-    fn seen_as(&self, statement: StatementId, symbol: SymbolId) -> Option<SymbolId> {
+    fn corresponding_symbol(&self, statement: StatementId, symbol: SymbolId) -> Option<SymbolId> {
         let seen = self.resolved.symbol_at(statement, self.resolved.symbol(symbol).name)?;
         let variable = self.resolved.symbol(seen);
-        (seen == symbol || variable.in_common || variable.use_associated).then(|| canonical(self.resolved, seen))
+        (seen == symbol || variable.in_common || variable.use_associated).then(|| canonical_symbol(self.resolved, seen))
     }
 
     /// Returns the file's procedures that the statement at a position may reference.
@@ -77,11 +83,11 @@ impl FileProcedures<'_> {
             for variable in effects.variables.ids() {
                 let symbol = effects.variables.symbol(variable);
                 if defined.contains(&symbol) {
-                    let kind = DefinitionKind::Called;
+                    let kind = DefinitionKind::CallArgument;
                     effects.definitions.push(Definition { position, variable, kind, kills: false });
                 }
                 if used_scalars.contains(&symbol) {
-                    effects.uses.push(Use { position, variable, flows: true });
+                    effects.uses.push(Use { position, variable, is_data_flow: true });
                 }
             }
         }
@@ -98,7 +104,8 @@ impl FileProcedures<'_> {
             for (position, &id) in (0..).map(FlowPosition::new).zip(self.statements(unit)) {
                 walk_references(&self.tree.names, &self.tree.statements[id].kind, &mut |reference, access| {
                     if access == Access::Called || reference.parts.last().is_some_and(|last| !last.lists.is_empty()) {
-                        callees.extend(self.candidates(id, reference).into_iter().map(|callee| (position, callee)));
+                        callees
+                            .extend(self.candidate_callees(id, reference).into_iter().map(|callee| (position, callee)));
                     }
                 });
             }
@@ -121,15 +128,18 @@ impl FileProcedures<'_> {
             let is_nonlocal = |symbol: &SymbolId| self.is_nonlocal(unit, *symbol);
             // Possible changes to function arguments are ignored: they are rare, and no value flows through them.
             let is_evident = |definition: &&Definition| {
-                definition.kills || !matches!(definition.kind, DefinitionKind::Passed | DefinitionKind::Other)
+                definition.kills || !matches!(definition.kind, DefinitionKind::FunctionArgument | DefinitionKind::Other)
             };
             let defined = effects
                 .definitions
                 .iter()
                 .filter(is_evident)
                 .map(|definition| effects.variables.symbol(definition.variable));
-            let used_scalars =
-                effects.uses.iter().filter(|usage| usage.flows).map(|usage| effects.variables.symbol(usage.variable));
+            let used_scalars = effects
+                .uses
+                .iter()
+                .filter(|usage| usage.is_data_flow)
+                .map(|usage| effects.variables.symbol(usage.variable));
             NonlocalScalars {
                 defined: defined.filter(is_nonlocal).collect(),
                 used: used_scalars.filter(is_nonlocal).collect(),

@@ -15,11 +15,11 @@ impl FileProcedures<'_> {
     /// Returns whether a symbol is a function of this file that evidently changes only its own variables. A directly or
     /// indirectly recursive function does not count as pure.
     pub fn is_pure(&self, symbol: SymbolId) -> bool {
-        matches!(self.location(symbol), Some(ProcedureLocation::Here(unit)) if self.is_pure_unit(unit))
+        matches!(self.location(symbol), Some(ProcedureLocation::ThisFile(unit)) if self.is_pure_unit(unit))
     }
 
     fn is_pure_unit(&self, unit: UnitId) -> bool {
-        let references = |unit| self.purity_references(unit).map_or(Dependencies::None(false), Dependencies::To);
+        let references = |unit| self.purity_dependencies(unit).map_or(Dependencies::None(false), Dependencies::Keys);
         // It remains to check that all its callees are pure. Their results are already cached.
         self.purity
             .get(unit, &false, references, |_, referenced| referenced.iter().all(|&unit| self.is_pure_unit(unit)))
@@ -27,15 +27,16 @@ impl FileProcedures<'_> {
 
     /// Returns the functions of this file on which a function's purity depends, or `None` if the function is impure
     /// whatever its callees do.
-    fn purity_references(&self, unit: UnitId) -> Option<Vec<UnitId>> {
+    fn purity_dependencies(&self, unit: UnitId) -> Option<Vec<UnitId>> {
         let subprogram = self.function(unit)?;
         let callees = RefCell::new(Vec::new());
         let note = |symbol: SymbolId| {
-            let Some(ProcedureLocation::Here(unit)) = self.location(symbol) else { return false };
+            let Some(ProcedureLocation::ThisFile(unit)) = self.location(symbol) else { return false };
             callees.borrow_mut().push(unit);
             true
         };
-        let effects = self.effects_knowing(unit, &KnownProcedures { changes_nothing: &note, arguments: &|_| None });
+        let effects = self
+            .effects_with_known_callees(unit, &KnownProcedures { changes_nothing: &note, argument_effects: &|_| None });
         let effects = self.with_implicit_effects(unit, effects);
         self.is_without_side_effects(subprogram, unit, &effects).then(|| callees.into_inner())
     }
@@ -55,7 +56,7 @@ impl FileProcedures<'_> {
                 && !(variable.is_dummy
                     || variable.in_common
                     || variable.is_saved
-                    || variable.equivalenced
+                    || variable.is_equivalenced
                     || variable.is_pointer)
         };
         effects.calls.is_empty()
@@ -87,8 +88,8 @@ impl FileProcedures<'_> {
     /// Returns the effects of a unit's own statements, and its implicit effects.
     pub fn effects(&self, unit: UnitId) -> Effects {
         let known_procedures =
-            KnownProcedures { changes_nothing: &|symbol| self.is_pure(symbol), arguments: &|_| None };
-        self.with_implicit_effects(unit, self.effects_knowing(unit, &known_procedures))
+            KnownProcedures { changes_nothing: &|symbol| self.is_pure(symbol), argument_effects: &|_| None };
+        self.with_implicit_effects(unit, self.effects_with_known_callees(unit, &known_procedures))
     }
 
     /// Returns the host variables that internal procedures may change, given the effects of each internal procedure.

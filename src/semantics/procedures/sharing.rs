@@ -36,7 +36,7 @@ impl Sharing {
 pub fn listed_names(tree: &Tree, clause: &Clause) -> Vec<Identifier> {
     let variables = clause.references().filter(|reference| reference.parts.len() == 1);
     let mut names: Vec<Identifier> = variables.map(|reference| reference.parts[0].name).collect();
-    for block in &clause.blocks {
+    for block in &clause.common_blocks {
         names.extend(common_members(tree, block.name).map(|name| Identifier { name, span: block.span }));
     }
     names

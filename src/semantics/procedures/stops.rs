@@ -7,7 +7,7 @@ use camfort_syntax::{
 };
 
 /// The maximum number of statements before a STOP that are searched for its message.
-const MAX_REPORT: usize = 12;
+const MAX_REPORT_STATEMENTS: usize = 12;
 
 /// The beginnings of words that mark a message as an error. A trailing blank requires the whole word.
 const ERROR_WORDS: &str = "abort,bad ,cannot ,error ,errors ,exceed,fail,fatal,illegal,incompatible,inconsistent,\
@@ -36,7 +36,7 @@ pub struct StopReport {
     /// The character literals that the statements write or pass to procedures.
     pub message: String,
     /// Whether the STOP is under a condition or in a subprogram.
-    is_exceptional: bool,
+    is_conditional_or_in_subprogram: bool,
 }
 
 impl StopReport {
@@ -51,26 +51,33 @@ impl StopReport {
         let is_exceptional = matches!(tree.statements[stop].kind, StatementKind::If { .. })
             || tree.construct_of[stop].is_some_and(is_choice)
             || tree.unit_of[stop].is_none_or(|unit| tree.units[unit].kind != UnitKind::MainProgram);
-        StopReport { start, message: printed(tree, &statements[start..end]), is_exceptional }
+        StopReport {
+            start,
+            message: printed_text(tree, &statements[start..end]),
+            is_conditional_or_in_subprogram: is_exceptional,
+        }
     }
 
     /// Returns whether the STOP follows an error message and is also either conditional or in a subprogram.
     pub fn is_failure(&self) -> bool {
-        self.is_exceptional && is_error_message(&self.message)
+        self.is_conditional_or_in_subprogram && is_error_message(&self.message)
     }
 
     /// Returns whether the STOP may be a failure, because neither its position nor its message indicates a normal end.
     pub fn may_be_failure(&self) -> bool {
-        self.is_exceptional && !has_word(&self.message, SUCCESS_WORDS)
+        self.is_conditional_or_in_subprogram && !has_word(&self.message, SUCCESS_WORDS)
     }
 }
 
 /// Returns the message that the output statements and calls at the beginning of a block print.
 pub fn opening_message(tree: &Tree, block: &[StatementId]) -> String {
     let reports = |id: &&StatementId| {
-        matches!(tree.statements[**id].kind.executed(), StatementKind::InputOutput(_) | StatementKind::Call { .. })
+        matches!(
+            tree.statements[**id].kind.executed_statement(),
+            StatementKind::InputOutput(_) | StatementKind::Call { .. }
+        )
     };
-    printed(tree, &block[..block.iter().take(MAX_REPORT).take_while(reports).count()])
+    printed_text(tree, &block[..block.iter().take(MAX_REPORT_STATEMENTS).take_while(reports).count()])
 }
 
 /// Returns the text of an expression that is a character literal.
@@ -85,11 +92,11 @@ fn start_of_report(tree: &Tree, statements: &[StatementId], stop: usize) -> usiz
     let is_logical_if = |index: usize| matches!(tree.statements[statements[index]].kind, StatementKind::If { .. });
     let headers = tree.construct_of[statements[stop]].map_or(&[][..], |construct| &tree.constructs[construct].headers);
     let (mut start, mut index) = (stop, stop);
-    while index > stop.saturating_sub(MAX_REPORT) && tree.statements[statements[index]].label.is_none() {
+    while index > stop.saturating_sub(MAX_REPORT_STATEMENTS) && tree.statements[statements[index]].label.is_none() {
         index -= 1;
         let id = statements[index];
         let is_nested = tree.construct_of[id] != tree.construct_of[statements[stop]];
-        let kind = tree.statements[id].kind.executed();
+        let kind = tree.statements[id].kind.executed_statement();
         let is_output = matches!(kind, StatementKind::InputOutput(transfer) if !transfer.operation.is_input());
         let is_boundary = tree.construct_of[id].is_some_and(|construct| {
             tree.constructs[construct].end == Some(id) || tree.constructs[construct].headers.first() == Some(&id)
@@ -112,10 +119,10 @@ fn start_of_report(tree: &Tree, statements: &[StatementId], stop: usize) -> usiz
 }
 
 /// Returns the character literals that these statements write or pass to procedures.
-fn printed(tree: &Tree, statements: &[StatementId]) -> String {
+fn printed_text(tree: &Tree, statements: &[StatementId]) -> String {
     let mut texts = Vec::new();
     for &id in statements {
-        let kind = tree.statements[id].kind.executed();
+        let kind = tree.statements[id].kind.executed_statement();
         if let StatementKind::InputOutput(output) = kind
             && matches!(output.operation, IoOperation::Write | IoOperation::Print)
         {

@@ -8,7 +8,7 @@ use rustc_hash::FxHashMap;
 /// The dependencies of a summary.
 pub enum Dependencies<K, V> {
     /// The summary depends on the summaries of these keys and on the procedure's own statements.
-    To(Vec<K>),
+    Keys(Vec<K>),
     /// The summary has no dependencies and has this value.
     None(V),
 }
@@ -21,12 +21,12 @@ pub enum Dependencies<K, V> {
 /// iterative, so chains of any length work.
 #[derive(Debug)]
 pub struct Summaries<K, V> {
-    known: RefCell<FxHashMap<K, V>>,
+    cache: RefCell<FxHashMap<K, V>>,
 }
 
 impl<K, V> Default for Summaries<K, V> {
     fn default() -> Self {
-        Summaries { known: RefCell::default() }
+        Summaries { cache: RefCell::default() }
     }
 }
 
@@ -35,11 +35,11 @@ struct PendingKey<K> {
     key: K,
     references: Vec<K>,
     /// The number of references visited so far.
-    seen: usize,
+    visited_count: usize,
     /// The key's index in the stack of unfinished keys.
-    place: usize,
+    stack_index: usize,
     /// The lowest index that is reachable from the key (Tarjan's lowlink).
-    first: usize,
+    lowlink: usize,
     /// Whether the key is in a dependency cycle.
     is_in_cycle: bool,
 }
@@ -55,7 +55,7 @@ impl<K: Copy + Eq + Hash, V: Clone> Summaries<K, V> {
         references: impl Fn(K) -> Dependencies<K, V>,
         summarise: impl Fn(K, &[K]) -> V,
     ) -> V {
-        if let Some(cached_summary) = self.known(key) {
+        if let Some(cached_summary) = self.cached(key) {
             return cached_summary;
         }
         let mut path: Vec<PendingKey<K>> = Vec::new();
@@ -66,62 +66,62 @@ impl<K: Copy + Eq + Hash, V: Clone> Summaries<K, V> {
         loop {
             if let Some(key) = next.take() {
                 match references(key) {
-                    Dependencies::None(summary) => self.note(key, summary),
-                    Dependencies::To(references) => {
+                    Dependencies::None(summary) => self.store(key, summary),
+                    Dependencies::Keys(references) => {
                         let stack_position = open.len();
                         open.push(key);
                         stack_positions.insert(key, stack_position);
                         path.push(PendingKey {
                             key,
                             references,
-                            seen: 0,
-                            place: stack_position,
-                            first: stack_position,
+                            visited_count: 0,
+                            stack_index: stack_position,
+                            lowlink: stack_position,
                             is_in_cycle: false,
                         });
                     }
                 }
             }
             let Some(step) = path.last_mut() else { break };
-            if let Some(&referenced) = step.references.get(step.seen) {
-                step.seen += 1;
+            if let Some(&referenced) = step.references.get(step.visited_count) {
+                step.visited_count += 1;
                 match stack_positions.get(&referenced) {
                     Some(&stack_position) => {
-                        step.is_in_cycle |= stack_position == step.place;
-                        step.first = step.first.min(stack_position);
+                        step.is_in_cycle |= stack_position == step.stack_index;
+                        step.lowlink = step.lowlink.min(stack_position);
                     }
-                    None if self.known(referenced).is_none() => next = Some(referenced),
+                    None if self.cached(referenced).is_none() => next = Some(referenced),
                     None => {}
                 }
                 continue;
             }
             let Some(finished_step) = path.pop() else { break };
-            if finished_step.first < finished_step.place {
+            if finished_step.lowlink < finished_step.stack_index {
                 if let Some(above) = path.last_mut() {
-                    above.first = above.first.min(finished_step.first);
+                    above.lowlink = above.lowlink.min(finished_step.lowlink);
                 }
                 continue;
             }
             // All keys that lead back to this key come after it.
-            let cycle = open.split_off(finished_step.place);
+            let cycle = open.split_off(finished_step.stack_index);
             for &key in &cycle {
                 stack_positions.remove(&key);
-                self.note(key, conservative.clone());
+                self.store(key, conservative.clone());
             }
             if cycle.len() == 1 && !finished_step.is_in_cycle {
                 let summary = summarise(finished_step.key, &finished_step.references);
-                self.note(finished_step.key, summary);
+                self.store(finished_step.key, summary);
             }
         }
-        self.known(key).unwrap_or_else(|| conservative.clone())
+        self.cached(key).unwrap_or_else(|| conservative.clone())
     }
 
-    fn known(&self, key: K) -> Option<V> {
-        self.known.borrow().get(&key).cloned()
+    fn cached(&self, key: K) -> Option<V> {
+        self.cache.borrow().get(&key).cloned()
     }
 
-    fn note(&self, key: K, summary: V) {
-        self.known.borrow_mut().insert(key, summary);
+    fn store(&self, key: K, summary: V) {
+        self.cache.borrow_mut().insert(key, summary);
     }
 }
 
@@ -132,7 +132,7 @@ mod tests {
     use super::*;
 
     /// Requests summaries for a graph. A key's summary is its number of paths to a leaf, or `None` in a cycle.
-    fn ways(graph: &[Vec<usize>], requested_keys: &[usize]) -> (Vec<Option<u64>>, usize) {
+    fn path_counts(graph: &[Vec<usize>], requested_keys: &[usize]) -> (Vec<Option<u64>>, usize) {
         let summaries = Summaries::default();
         let computations = Cell::new(0);
         fn get(
@@ -143,7 +143,7 @@ mod tests {
         ) -> Option<u64> {
             let references = |key: usize| match graph[key].as_slice() {
                 [] => Dependencies::None(Some(1)),
-                successors => Dependencies::To(successors.to_vec()),
+                successors => Dependencies::Keys(successors.to_vec()),
             };
             let summarise = |_, references: &[usize]| {
                 computations.set(computations.get() + 1);
@@ -163,7 +163,7 @@ mod tests {
     fn each_summary_is_made_once_however_long_the_chain() {
         let count = 100_000;
         let graph: Vec<Vec<usize>> = (0..count).map(|key| if key == 0 { vec![] } else { vec![key - 1; 2] }).collect();
-        let (path_counts, computations) = ways(&graph, &[count - 1]);
+        let (path_counts, computations) = path_counts(&graph, &[count - 1]);
         assert_eq!((path_counts[0], path_counts[3], path_counts[count - 1]), (Some(1), Some(8), Some(u64::MAX)));
         assert_eq!(computations, count - 1);
     }
@@ -175,7 +175,7 @@ mod tests {
         let expected = vec![Some(1), None, None, None, None, None, Some(1)];
         for first in 0..graph.len() {
             for second in 0..graph.len() {
-                assert_eq!(ways(&graph, &[first, second]).0, expected, "{first} {second}");
+                assert_eq!(path_counts(&graph, &[first, second]).0, expected, "{first} {second}");
             }
         }
     }

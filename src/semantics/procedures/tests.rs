@@ -50,7 +50,7 @@ impl Case {
         definitions.map(|definition| self.name(self.effects.variables.symbol(definition.variable))).collect()
     }
 
-    fn calls(&self) -> bool {
+    fn has_call(&self) -> bool {
         self.effects.calls.contains(&self.position)
     }
 }
@@ -63,7 +63,7 @@ fn check(statement: &str, changes: &[&str], kills: &[&str], calls: bool) {
     let case = case(&declarations, 5);
     assert_eq!(case.changes(), changes, "{statement}");
     assert_eq!(case.kills(), kills, "{statement}");
-    assert_eq!(case.calls(), calls, "{statement}");
+    assert_eq!(case.has_call(), calls, "{statement}");
 }
 
 #[test]

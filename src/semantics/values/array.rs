@@ -2,7 +2,7 @@
 
 use camfort_syntax::{Name, Part, Reference};
 
-use crate::flow::canonical;
+use crate::flow::canonical_symbol;
 use crate::names::{ExpressionContext, Resolved, SymbolId};
 
 /// An array: a name, perhaps with the components that lead to it (`d%y`).
@@ -30,7 +30,7 @@ impl ExpressionContext<'_> {
     /// Returns the array that a reference names, without any subscripts: `a%b` for `a(i)%b(j)`.
     pub fn array_key(&self, reference: &Reference) -> Option<ArrayKey> {
         let first = reference.parts.first()?;
-        let symbol = canonical(self.resolved, self.resolved.symbol_at(self.statement, first.name.name)?);
+        let symbol = canonical_symbol(self.resolved, self.resolved.symbol_at(self.statement, first.name.name)?);
         Some(ArrayKey::new(symbol, &reference.parts))
     }
 }

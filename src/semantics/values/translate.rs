@@ -43,7 +43,7 @@ pub trait Translator {
     fn logical_reference(&mut self, reference: &Reference) -> Option<Condition>;
 
     /// Returns a value for the MERGE `expression`, which is `if_true` where `mask` holds and `if_false` elsewhere.
-    fn merged(&mut self, expression: &Expression, mask: Condition, if_true: Term, if_false: Term) -> Option<Term>;
+    fn merge_value(&mut self, expression: &Expression, mask: Condition, if_true: Term, if_false: Term) -> Option<Term>;
 
     /// Returns an unknown condition for `left == right` or `left < right`, where the operands are not modelled.
     fn unknown_comparison(&mut self, left: &Expression, right: &Expression, is_equality: bool) -> Option<Condition>;
@@ -115,7 +115,7 @@ pub fn intrinsic_term(
     list: &ArgumentList,
 ) -> Option<Term> {
     let names = &values.expression_context().tree.names;
-    let argument = |position| list.items[function.actual(position, list, names)?].expression();
+    let argument = |position| list.items[function.actual_index(position, list, names)?].expression();
     let [first, second, third] = [0, 1, 2].map(argument);
     let all_arguments = || list.items.iter().filter_map(|item| item.expression()).collect::<Vec<_>>();
     match function.evaluation? {
@@ -139,7 +139,7 @@ pub fn intrinsic_term(
             } else if mask == Condition::False {
                 Some(if_false)
             } else {
-                values.merged(expression, mask, if_true, if_false)
+                values.merge_value(expression, mask, if_true, if_false)
             }
         }
         Evaluation::Sign

@@ -62,7 +62,7 @@ impl<'d> NamelistDocument<'d> {
                 Some(_) => &group.declaration,
                 None => continue,
             };
-            locations.extend(place_of(declaration, files));
+            locations.extend(protocol_location(declaration, files));
         }
         locations.dedup();
         locations
@@ -78,7 +78,7 @@ impl<'d> NamelistDocument<'d> {
 
     /// Returns the namelist groups whose name is the first element of `path`.
     fn groups(&self, path: &[String]) -> &'d [NamelistGroup] {
-        path.first().map_or(&[], |name| self.catalogue.named(name))
+        path.first().map_or(&[], |name| self.catalogue.groups_named(name))
     }
 
     /// Returns the groups, variables or components that a list of names such as `["run", "grid", "nx"]` may denote.
@@ -140,7 +140,7 @@ fn markdown(value: String) -> MarkupContent {
 }
 
 /// Converts a range of a source file for the protocol. Returns `None` if the file cannot be read.
-fn place_of(range: &CodeRange, files: &Files) -> Option<PlaceOfFile> {
+fn protocol_location(range: &CodeRange, files: &Files) -> Option<PlaceOfFile> {
     let location = range.location();
     let bytes = files.read(&location.path).ok()?;
     let range = PositionMap::new(&String::from_utf8_lossy(&bytes)).range(&location);

@@ -27,7 +27,7 @@ pub(super) fn name_at(text: &[u8], offset: usize) -> Option<CursorName> {
     {
         return Some(CursorName { range, path });
     }
-    let group = outline.groups.iter().find(|group| body(group).contains(&offset))?;
+    let group = outline.groups.iter().find(|group| body_range(group).contains(&offset))?;
     if is_in_string_or_comment(&text[line_start..offset]) {
         return None;
     }
@@ -45,7 +45,7 @@ pub(super) fn name_at(text: &[u8], offset: usize) -> Option<CursorName> {
 }
 
 /// Returns the byte offsets between the name of a namelist group and the group's terminator, such as `/`.
-fn body(group: &OutlineGroup) -> Range<usize> {
+fn body_range(group: &OutlineGroup) -> Range<usize> {
     let last = group.terminator.as_ref().map_or(group.range.end, |terminator| terminator.start);
     group.name.range.end + 1..last + 1
 }

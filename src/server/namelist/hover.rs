@@ -7,7 +7,7 @@ use camfort_inputs::namelists::{CodeRange, GroupMember, NamelistGroup};
 pub(super) fn group_text(group: &NamelistGroup) -> String {
     let reads: Vec<String> = group.reads.iter().map(file_and_line).collect();
     let variables = counted(group.members.len(), "variable");
-    format!("Namelist group **{}** with {variables}, read at {}", escaped(&group.name), reads.join(", "))
+    format!("Namelist group **{}** with {variables}, read at {}", escape_markdown(&group.name), reads.join(", "))
 }
 
 /// Describes a namelist variable or component: a declaration with its type and default, its comment, and the conditions
@@ -16,7 +16,7 @@ pub(super) fn member_text(member: &GroupMember) -> String {
     let default = member.default.as_ref().map(|value| format!(" = {value}")).unwrap_or_default();
     let mut paragraphs = vec![format!("```fortran\n{} :: {}{default}\n```", member.full_type(), member.spelling)];
     if !member.comment.is_empty() {
-        paragraphs.push(escaped(&member.comment));
+        paragraphs.push(escape_markdown(&member.comment));
     }
     if let Some(use_location) = &member.required_by {
         paragraphs
@@ -32,11 +32,11 @@ pub(super) fn member_text(member: &GroupMember) -> String {
 fn file_and_line(range: &CodeRange) -> String {
     let location = range.location();
     let name = location.path.file_name().unwrap_or_default().to_string_lossy();
-    format!("{}:{}", escaped(&name), location.start.line)
+    format!("{}:{}", escape_markdown(&name), location.start.line)
 }
 
 /// Escapes the characters that Markdown would take for emphasis, links or tags, as in the unit `[kg*m**-3]`.
-fn escaped(text: &str) -> String {
+fn escape_markdown(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for character in text.chars() {
         if matches!(character, '\\' | '*' | '`' | '[' | '<') {

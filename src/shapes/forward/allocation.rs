@@ -22,7 +22,7 @@ impl SymbolicUnit<'_> {
         for key in &self.code.mentioned.keys {
             let variable = self.code.resolved.symbol(key.symbol);
             let is_in_result = variable.is_result && !key.components.is_empty() && !self.code.is_shared(key.symbol);
-            if !self.history.is_given_shape(key)
+            if !self.history.has_known_shape(key)
                 || !(is_in_result || variable.is_dummy || self.code.is_shared(key.symbol))
             {
                 continue;
@@ -30,8 +30,9 @@ impl SymbolicUnit<'_> {
             let Some(Some(dimensions)) = self.changed_shape(first, key) else { continue };
             let bounds = dimensions.iter().map(|dimension| Some((dimension.lower.clone(), dimension.upper.clone()?)));
             let Some(bounds) = bounds.collect::<Option<Vec<_>>>() else { continue };
-            let mut uses_only_entry_values =
-                |term: &Term| self.store.is_of_entry(&Condition::compare(Relation::NotNegative, term.clone()));
+            let mut uses_only_entry_values = |term: &Term| {
+                self.store.depends_only_on_entry(&Condition::compare(Relation::NotNegative, term.clone()))
+            };
             if !bounds.iter().all(|(lower, upper)| uses_only_entry_values(lower) && uses_only_entry_values(upper)) {
                 continue;
             }
@@ -51,7 +52,7 @@ impl SymbolicUnit<'_> {
 
     /// Records in the caller's state the bounds of the arrays that a called subroutine leaves allocated, or a
     /// function whose result is assigned.
-    pub(super) fn allocate_by_callee(
+    pub(super) fn apply_callee_allocations(
         &mut self,
         before: &SymbolicState,
         state: &mut SymbolicState,
@@ -62,7 +63,10 @@ impl SymbolicUnit<'_> {
         let calls = self.code.calls(id);
         let (call, result) = if let StatementKind::Assignment { target, value } = kind {
             // A defined assignment need not copy the bounds.
-            (calls.made_by(as_reference(value)?).filter(|_| calls.ending_with(value).is_none())?, Some(target))
+            (
+                calls.call_for(as_reference(value)?).filter(|_| calls.operation_ending_with(value).is_none())?,
+                Some(target),
+            )
         } else {
             (calls.all.iter().find(|call| !call.site.is_function)?, None)
         };
@@ -78,7 +82,7 @@ impl SymbolicUnit<'_> {
                 // The assignment may replace any other array.
                 _ if result.is_some() => None,
                 EntryVariable::Dummy(position) => {
-                    binding.actual(*position).and_then(as_reference).and_then(whole_object_key)
+                    binding.actual_argument(*position).and_then(as_reference).and_then(whole_object_key)
                 }
                 EntryVariable::Global(name) => {
                     point.unit.code.global_symbol(name).map(|symbol| ArrayKey { symbol, components: Vec::new() })
@@ -93,7 +97,10 @@ impl SymbolicUnit<'_> {
                 continue;
             }
             let mut dimension = |(lower, upper): &(Term, Term)| -> Option<DimensionBounds> {
-                explicit_dimension(binding.term(&mut point, lower)?, binding.term(&mut point, upper)?)
+                explicit_dimension(
+                    binding.translate_term(&mut point, lower)?,
+                    binding.translate_term(&mut point, upper)?,
+                )
             };
             if let Some(dimensions) = bounds.iter().map(&mut dimension).collect::<Option<Dimensions>>() {
                 point.unit.history.set_array(state, &key, Some(dimensions));

@@ -1,7 +1,7 @@
 //! Instantiates a callee's preconditions as proof obligations at the call site.
 
 use camfort_diagnostics::Rule;
-use camfort_math::symbolic::{Condition, Relation, SymbolicVariable, Term, constant, place_term, substitute};
+use camfort_math::symbolic::{Condition, Relation, SymbolicVariable, Term, constant, substitute, variable_term};
 use camfort_project::program::calls::CallSite;
 use camfort_semantics::names::{BaseType, SymbolType};
 use camfort_semantics::values::ArrayKey;
@@ -14,14 +14,14 @@ use super::footprint::{Footprint, LastAccess};
 use super::obligation::{Obligation, Subject};
 use super::point::Point;
 use super::state::DimensionBounds;
-use super::store::{Aspect, EntryValue, EntryVariable, PlaceInfo, PlaceOrigin};
+use super::store::{Aspect, EntryValue, EntryVariable, VariableInfo, VariableOrigin};
 use super::summary::ProcedureSummary;
 
 /// Maps the symbolic variables of a callee to terms of the caller, for one call.
 pub struct CallSubstitution<'c> {
     callee: &'c ProcedureSummary,
     /// The actual argument of each dummy argument.
-    actual: Vec<Option<&'c Expression>>,
+    actual_arguments: Vec<Option<&'c Expression>>,
     terms: FxHashMap<SymbolicVariable, Term>,
 }
 
@@ -29,41 +29,41 @@ impl<'c> CallSubstitution<'c> {
     /// Binds the actual arguments of a call to the callee's dummy arguments.
     pub fn new(callee: &'c ProcedureSummary, site: &'c CallSite<'_>) -> Self {
         let mut actual = vec![None; callee.dummies.len()];
-        for (argument, position) in site.arguments.iter().zip(callee.positions(site)) {
+        for (argument, position) in site.arguments.iter().zip(callee.dummy_positions(site)) {
             if let Some(slot) = position.and_then(|index| actual.get_mut(index)) {
                 *slot = argument.expression();
             }
         }
-        CallSubstitution { callee, actual, terms: FxHashMap::default() }
+        CallSubstitution { callee, actual_arguments: actual, terms: FxHashMap::default() }
     }
 
     /// Returns the actual argument of a dummy argument.
-    pub fn actual(&self, dummy: usize) -> Option<&'c Expression> {
-        self.actual.get(dummy).copied().flatten()
+    pub fn actual_argument(&self, dummy: usize) -> Option<&'c Expression> {
+        self.actual_arguments.get(dummy).copied().flatten()
     }
 
     /// Translates a term of the callee into the caller's terms.
-    pub fn term(&mut self, point: &mut Point<'_, '_>, term: &Term) -> Option<Term> {
+    pub fn translate_term(&mut self, point: &mut Point<'_, '_>, term: &Term) -> Option<Term> {
         let mut variables = Vec::new();
-        camfort_math::symbolic::places_of(term, &mut variables);
+        camfort_math::symbolic::collect_variables(term, &mut variables);
         self.bind(point, variables)?;
         substitute(term, &|variable| self.terms.get(&variable).cloned())
     }
 
     /// Translates a condition of the callee into the caller's terms.
-    pub fn condition(&mut self, point: &mut Point<'_, '_>, condition: &Condition) -> Option<Condition> {
+    pub fn translate_condition(&mut self, point: &mut Point<'_, '_>, condition: &Condition) -> Option<Condition> {
         let mut variables = Vec::new();
-        condition.places(&mut variables);
+        condition.collect_variables(&mut variables);
         self.bind(point, variables)?;
         condition.substitute(&|variable| self.terms.get(&variable).cloned())
     }
 
     /// Translates the callee's furthest accesses to a dummy array into the caller's terms. Omits the accesses that the
     /// arguments of this call rule out.
-    pub fn accesses(&mut self, point: &mut Point<'_, '_>, footprint: &Footprint) -> Vec<LastAccess> {
-        let bound = footprint.ends.iter().filter_map(|access| {
-            let guard = self.condition(point, &access.guard).filter(|guard| *guard != Condition::False)?;
-            Some(LastAccess { position: self.term(point, &access.position)?, guard })
+    pub fn translate_accesses(&mut self, point: &mut Point<'_, '_>, footprint: &Footprint) -> Vec<LastAccess> {
+        let bound = footprint.last_accesses.iter().filter_map(|access| {
+            let guard = self.translate_condition(point, &access.guard).filter(|guard| *guard != Condition::False)?;
+            Some(LastAccess { position: self.translate_term(point, &access.position)?, guard })
         });
         bound.collect()
     }
@@ -75,69 +75,71 @@ impl<'c> CallSubstitution<'c> {
             if self.terms.contains_key(&variable) {
                 continue;
             }
-            let info = self.callee.places.get(variable.0 as usize)?;
+            let info = self.callee.variables.get(variable.0 as usize)?;
             let caller_term = match &info.origin {
-                PlaceOrigin::Entry(entry) => self.entry(point, entry),
-                PlaceOrigin::Element
-                | PlaceOrigin::Counted
-                | PlaceOrigin::Joined
-                | PlaceOrigin::Opaque(_)
-                | PlaceOrigin::Data(_) => None,
+                VariableOrigin::Entry(entry) => self.entry_term(point, entry),
+                VariableOrigin::Element
+                | VariableOrigin::Counter
+                | VariableOrigin::Joined
+                | VariableOrigin::Opaque(_)
+                | VariableOrigin::Data(_) => None,
             };
             let term = match caller_term {
                 Some(term) => term,
                 None => {
                     let origin = match &info.origin {
-                        PlaceOrigin::Entry(_)
-                        | PlaceOrigin::Element
-                        | PlaceOrigin::Opaque(_)
-                        | PlaceOrigin::Data(_) => PlaceOrigin::Opaque(ThinVec::new()),
-                        origin @ (PlaceOrigin::Counted | PlaceOrigin::Joined) => origin.clone(),
+                        VariableOrigin::Entry(_)
+                        | VariableOrigin::Element
+                        | VariableOrigin::Opaque(_)
+                        | VariableOrigin::Data(_) => VariableOrigin::Opaque(ThinVec::new()),
+                        origin @ (VariableOrigin::Counter | VariableOrigin::Joined) => origin.clone(),
                     };
                     let region = point.region();
-                    let copy = PlaceInfo { text: info.text.clone(), region, origin, definition: None };
-                    let copy = point.unit.store.places.add(copy);
+                    let copy = VariableInfo { text: info.text.clone(), region, origin, definition: None };
+                    let copy = point.unit.store.variables.add(copy);
                     if let Some(definition) = &info.definition {
-                        definition.places(&mut pending);
+                        definition.collect_variables(&mut pending);
                     }
                     copied.push((variable, copy));
-                    place_term(copy)
+                    variable_term(copy)
                 }
             };
             self.terms.insert(variable, term);
         }
         for (variable, copy) in copied {
-            if let Some(definition) = &self.callee.places[variable.0 as usize].definition {
+            if let Some(definition) = &self.callee.variables[variable.0 as usize].definition {
                 let definition = definition.substitute(&|variable| self.terms.get(&variable).cloned())?;
-                point.unit.store.places.define(copy, definition);
+                point.unit.store.variables.define(copy, definition);
             }
         }
         Some(())
     }
 
     /// Returns the caller's term for an entry value of the callee.
-    fn entry(&self, point: &mut Point<'_, '_>, entry: &EntryValue) -> Option<Term> {
+    fn entry_term(&self, point: &mut Point<'_, '_>, entry: &EntryValue) -> Option<Term> {
         match &entry.root {
             EntryVariable::Local => None,
-            EntryVariable::Global(name) => point.unit.global(point.state, name, &entry.components, entry.aspect),
+            EntryVariable::Global(name) => point.unit.global_value(point.state, name, &entry.components, entry.aspect),
             EntryVariable::Dummy(position) => match entry.aspect {
-                Aspect::Present => self.present(point, *position),
-                Aspect::Storage => point.unit.source.storage(point, self.actual(*position)?),
-                Aspect::Value if entry.components.is_empty() => value(point, self.actual(*position)?),
-                Aspect::Value | Aspect::Extent(_) | Aspect::Lower(_) if !entry.components.is_empty() => {
-                    self.component(point, *position, entry)
+                Aspect::Present => self.presence_term(point, *position),
+                Aspect::Storage => {
+                    point.unit.obligation_source.passed_element_count(point, self.actual_argument(*position)?)
                 }
-                Aspect::Extent(dimension) => point.shape(self.actual(*position)?)?.get(dimension).cloned(),
-                Aspect::Lower(dimension) => {
-                    Some(point.whole_array(self.actual(*position)?)?.get(dimension)?.lower.clone())
+                Aspect::Value if entry.components.is_empty() => argument_value(point, self.actual_argument(*position)?),
+                Aspect::Value | Aspect::Extent(_) | Aspect::LowerBound(_) if !entry.components.is_empty() => {
+                    self.component_term(point, *position, entry)
+                }
+                Aspect::Extent(dimension) => point.shape(self.actual_argument(*position)?)?.get(dimension).cloned(),
+                Aspect::LowerBound(dimension) => {
+                    Some(point.whole_array_dimensions(self.actual_argument(*position)?)?.get(dimension)?.lower.clone())
                 }
                 Aspect::Value => None,
             },
         }
     }
 
-    fn present(&self, point: &mut Point<'_, '_>, position: usize) -> Option<Term> {
-        let Some(actual) = self.actual(position) else { return Some(constant(0)) };
+    fn presence_term(&self, point: &mut Point<'_, '_>, position: usize) -> Option<Term> {
+        let Some(actual) = self.actual_argument(position) else { return Some(constant(0)) };
         if let ExpressionKind::Reference(reference) = &actual.kind
             && let Some(symbol) = point.symbol(reference)
             && reference.as_name().is_some()
@@ -145,7 +147,7 @@ impl<'c> CallSubstitution<'c> {
             let variable = point.unit.code.resolved.symbol(symbol);
             if variable.is_optional {
                 let key = ArrayKey { symbol, components: Vec::new() };
-                return Some(place_term(point.unit.entry_place(&key, Aspect::Present)));
+                return Some(variable_term(point.unit.entry_variable(&key, Aspect::Present)));
             }
         }
         // An actual argument that is not allocated or associated counts as absent.
@@ -161,12 +163,12 @@ impl<'c> CallSubstitution<'c> {
     }
 
     /// Returns the caller's term for a component of an argument.
-    fn component(&self, point: &mut Point<'_, '_>, position: usize, entry: &EntryValue) -> Option<Term> {
-        let ExpressionKind::Reference(reference) = &self.actual(position)?.kind else { return None };
+    fn component_term(&self, point: &mut Point<'_, '_>, position: usize, entry: &EntryValue) -> Option<Term> {
+        let ExpressionKind::Reference(reference) = &self.actual_argument(position)?.kind else { return None };
         if reference.parts.iter().any(|part| !part.lists.is_empty()) {
             return None;
         }
-        let symbol = camfort_semantics::flow::canonical(point.unit.code.resolved, point.symbol(reference)?);
+        let symbol = camfort_semantics::flow::canonical_symbol(point.unit.code.resolved, point.symbol(reference)?);
         let mut key = ArrayKey::canonical(point.unit.code.resolved, symbol, &reference.parts);
         for component in &entry.components {
             key.components.push(point.unit.code.tree.names.get(component)?);
@@ -174,7 +176,7 @@ impl<'c> CallSubstitution<'c> {
         match entry.aspect {
             Aspect::Value => point.unit.value(point.state, &key),
             Aspect::Extent(dimension) => point.unit.known_dimensions(point.state, &key)?.get(dimension)?.extent.clone(),
-            Aspect::Lower(dimension) => {
+            Aspect::LowerBound(dimension) => {
                 Some(point.unit.known_dimensions(point.state, &key)?.get(dimension)?.lower.clone())
             }
             Aspect::Present | Aspect::Storage => None,
@@ -183,7 +185,7 @@ impl<'c> CallSubstitution<'c> {
 }
 
 /// Returns the integer or logical value of an actual argument.
-fn value(point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
+fn argument_value(point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
     if point.is_integer(actual) {
         return Some(point.integer(actual));
     }
@@ -204,7 +206,7 @@ fn value(point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term> {
         | ExpressionKind::Star
         | ExpressionKind::Repeat(..) => false,
     };
-    is_logical.then(|| point.truth(actual))
+    is_logical.then(|| point.logical_term(actual))
 }
 
 /// Instantiates a callee's preconditions as obligations under `rule`.
@@ -217,16 +219,17 @@ pub fn callee_obligations(point: &mut Point<'_, '_>, call: &ProcedureCall<'_>, r
     let caller_path = &point.unit.code.tree.source.texts.root().path;
     let mut binding = CallSubstitution::new(callee, call.site);
     for assumption in callee.assumptions.iter().filter(|assumption| assumption.is_exact || assumption.depends_on_data) {
-        let is_counter = |variable: SymbolicVariable| callee.places[variable.0 as usize].origin == PlaceOrigin::Counted;
+        let is_counter =
+            |variable: SymbolicVariable| callee.variables[variable.0 as usize].origin == VariableOrigin::Counter;
         let (loops, branches): (Vec<_>, Vec<_>) = assumption
             .guard
             .conjuncts()
             .iter()
             .cloned()
-            .partition(|part| part.any_place(&mut |variable| is_counter(variable)));
-        let Some(branches) = binding.condition(point, &Condition::all(branches)) else { continue };
-        let Some(loops) = binding.condition(point, &Condition::all(loops)) else { continue };
-        let Some(condition) = binding.condition(point, &assumption.condition) else { continue };
+            .partition(|part| part.any_variable(&mut |variable| is_counter(variable)));
+        let Some(branches) = binding.translate_condition(point, &Condition::all(branches)) else { continue };
+        let Some(loops) = binding.translate_condition(point, &Condition::all(loops)) else { continue };
+        let Some(condition) = binding.translate_condition(point, &assumption.condition) else { continue };
         // A test that a counter has one particular value also counts as a branch.
         let is_equality = |part: &Condition| matches!(part, Condition::Compare(Relation::Zero, _));
         let (equalities, loops): (Vec<_>, Vec<_>) = loops.conjuncts().iter().cloned().partition(is_equality);
@@ -234,9 +237,9 @@ pub fn callee_obligations(point: &mut Point<'_, '_>, call: &ProcedureCall<'_>, r
         let condition = Condition::implies(&Condition::all(equalities.into_iter().chain([branches])), condition);
         // Other data may avoid the statement, so the call is never certain to fail.
         let avoided = assumption.depends_on_data.then(|| {
-            let origin = PlaceOrigin::Data(ThinVec::new());
-            let info = PlaceInfo { text: "the data".into(), region: point.region(), origin, definition: None };
-            Condition::Logical(point.unit.store.places.add(info), true)
+            let origin = VariableOrigin::Data(ThinVec::new());
+            let info = VariableInfo { text: "the data".into(), region: point.region(), origin, definition: None };
+            Condition::Logical(point.unit.store.variables.add(info), true)
         });
         let condition = Condition::any(avoided.into_iter().chain([condition]));
         let span = call.site.span;
@@ -250,7 +253,7 @@ pub fn callee_obligations(point: &mut Point<'_, '_>, call: &ProcedureCall<'_>, r
 
 /// Records which of the callees' provisos hold at the calls of a statement. A proviso is a condition on the arguments
 /// that makes a finding in the callee harmless.
-pub fn note_provisos(point: &mut Point<'_, '_>) {
+pub fn record_provisos(point: &mut Point<'_, '_>) {
     let calls = point.unit.code.calls(point.statement);
     for call in calls.all.iter().chain(&calls.operations) {
         let Some(callee) = call.callee() else { continue };
@@ -260,29 +263,30 @@ pub fn note_provisos(point: &mut Point<'_, '_>) {
         let mut binding = CallSubstitution::new(callee, call.site);
         let mut proviso_results = Vec::new();
         for proviso in &callee.provisos {
-            let condition = binding.condition(point, proviso);
+            let condition = binding.translate_condition(point, proviso);
             proviso_results.push(condition.is_some_and(|condition| {
-                let broken = point.unit.checker().with_known([point.reached.clone(), condition.not()], true);
+                let broken =
+                    point.unit.checker().with_background([point.path_condition.clone(), condition.not()], true);
                 point.unit.solver.is_impossible(&broken)
             }));
         }
-        point.unit.code.callees.note_call(call.site, &proviso_results);
+        point.unit.code.callees.record_provisos(call.site, &proviso_results);
     }
 }
 
 /// Returns the extents of a called function's result.
 pub fn result_shape(point: &mut Point<'_, '_>, reference: &Reference) -> Option<Vec<Term>> {
     let calls = point.unit.code.calls(point.statement);
-    let call = calls.made_by(reference)?;
+    let call = calls.call_for(reference)?;
     let callee = call.callee()?;
     let mut binding = CallSubstitution::new(callee, call.site);
-    let extents = callee.result.as_ref()?;
-    extents.iter().map(|extent| binding.term(point, extent)).collect()
+    let extents = callee.result_extents.as_ref()?;
+    extents.iter().map(|extent| binding.translate_term(point, extent)).collect()
 }
 
 /// Returns whether the elements of an actual argument and of its dummy argument differ in storage size, as when complex
 /// numbers are passed as pairs of reals. Their element counts are then not comparable.
-fn has_other_elements(point: &Point<'_, '_>, dummy: Option<SymbolType>, actual: &Expression) -> bool {
+fn element_sizes_differ(point: &Point<'_, '_>, dummy: Option<SymbolType>, actual: &Expression) -> bool {
     let ExpressionKind::Reference(reference) = &actual.kind else {
         return dummy.is_some_and(|dummy| dummy.is_character());
     };
@@ -299,7 +303,7 @@ fn has_other_elements(point: &Point<'_, '_>, dummy: Option<SymbolType>, actual: 
 /// Returns whether an array overlays other storage (EQUIVALENCE, a Cray pointer), so that its extents do not limit it.
 fn is_overlaid(point: &Point<'_, '_>, actual: &Expression) -> bool {
     let ExpressionKind::Reference(reference) = &actual.kind else { return false };
-    point.symbol(reference).is_some_and(|symbol| point.unit.code.resolved.symbol(symbol).equivalenced)
+    point.symbol(reference).is_some_and(|symbol| point.unit.code.resolved.symbol(symbol).is_equivalenced)
 }
 
 /// An actual argument whose dummy argument has an explicit shape. All terms are expressed in the caller's variables.
@@ -316,7 +320,7 @@ pub struct ExplicitArgument<'a> {
     pub lower_bounds: Vec<Term>,
     /// The positions, in array element order, of the furthest elements of the dummy argument that the callee may access
     /// in this call.
-    pub accessed: Vec<Term>,
+    pub accessed_positions: Vec<Term>,
 }
 
 /// Returns the furthest accesses in the callee's [`Footprint`] for the argument at `position`, in the caller's terms.
@@ -329,35 +333,38 @@ pub fn passed_footprint(
     is_string: bool,
 ) -> Option<Vec<LastAccess>> {
     let Some(callee) = call.callee() else { return Some(Vec::new()) };
-    let dummy_position = (*callee.positions(call.site).get(position)?)?;
+    let dummy_position = (*callee.dummy_positions(call.site).get(position)?)?;
     let dummy = callee
         .dummies
         .get(dummy_position)
-        .filter(|dummy| dummy.is_explicit || is_string && dummy.string_length().is_some())?;
+        .filter(|dummy| dummy.has_explicit_shape || is_string && dummy.string_length().is_some())?;
     let mut binding = CallSubstitution::new(callee, call.site);
-    Some(binding.accesses(point, &dummy.footprint))
+    Some(binding.translate_accesses(point, &dummy.footprint))
 }
 
 /// Returns the arguments of a call whose dummy arguments have an explicit shape.
 pub fn explicit_arguments<'a>(point: &mut Point<'_, '_>, call: &ProcedureCall<'a>) -> Vec<ExplicitArgument<'a>> {
     let mut arguments = Vec::new();
     let Some(callee) = call.callee() else { return arguments };
-    for (argument, position) in call.site.arguments.iter().zip(callee.positions(call.site)) {
+    for (argument, position) in call.site.arguments.iter().zip(callee.dummy_positions(call.site)) {
         let Some(position) = position else { continue };
         let (Some(dummy), Some(actual)) = (callee.dummies.get(position), argument.expression()) else { continue };
-        let Some(dimensions) = dummy.dimensions.as_ref().filter(|_| dummy.is_explicit) else { continue };
+        let Some(dimensions) = dummy.dimensions.as_ref().filter(|_| dummy.has_explicit_shape) else { continue };
         // Without an upper bound, the dummy argument needs only the storage that exists.
-        let Some(distances) = dimensions.iter().map(DimensionBounds::distance).collect::<Option<Vec<Term>>>() else {
+        let Some(distances) = dimensions.iter().map(DimensionBounds::signed_extent).collect::<Option<Vec<Term>>>()
+        else {
             continue;
         };
-        if has_other_elements(point, dummy.type_, actual) || is_overlaid(point, actual) {
+        if element_sizes_differ(point, dummy.type_, actual) || is_overlaid(point, actual) {
             continue;
         }
         let mut binding = CallSubstitution::new(callee, call.site);
-        let extents: Option<Vec<Term>> = distances.iter().map(|distance| binding.term(point, distance)).collect();
-        let accessed = binding.accesses(point, &dummy.footprint).into_iter().map(|access| access.position).collect();
+        let extents: Option<Vec<Term>> =
+            distances.iter().map(|distance| binding.translate_term(point, distance)).collect();
+        let accessed =
+            binding.translate_accesses(point, &dummy.footprint).into_iter().map(|access| access.position).collect();
         let lower_bounds: Option<Vec<Term>> =
-            dimensions.iter().map(|dimension| binding.term(point, &dimension.lower)).collect();
+            dimensions.iter().map(|dimension| binding.translate_term(point, &dimension.lower)).collect();
         let (Some(extents), Some(lower_bounds)) = (extents, lower_bounds) else { continue };
         arguments.push(ExplicitArgument {
             dummy: dummy.name.clone(),
@@ -365,7 +372,7 @@ pub fn explicit_arguments<'a>(point: &mut Point<'_, '_>, call: &ProcedureCall<'a
             is_changed: dummy.is_changed,
             extents,
             lower_bounds,
-            accessed,
+            accessed_positions: accessed,
         });
     }
     arguments

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use camfort_math::symbolic::{Condition, Term, constant, place_term};
+use camfort_math::symbolic::{Condition, Term, constant, variable_term};
 use camfort_project::program::data::SizeOperand;
 use camfort_semantics::names::{ScopeKind, SymbolId};
 use camfort_semantics::values::ArrayKey;
@@ -42,7 +42,7 @@ impl<'t> SymbolicUnit<'t> {
         if reference.parts.len() == 1 {
             return self.entry_dimensions(&key);
         }
-        let shapes = self.code.resolved.shapes(self.code.tree, statement, reference);
+        let shapes = self.code.resolved.part_shapes(self.code.tree, statement, reference);
         let shape = (*shapes.last()?)?.clone();
         let is_constant = !shape.bounds.is_empty()
             && shape.bounds.iter().all(|bounds| bounds.lower.is_some() && bounds.upper.is_some());
@@ -67,12 +67,12 @@ impl<'t> SymbolicUnit<'t> {
         }
         // The bounds may refer to the array itself.
         self.entry_arrays.insert(key.clone(), None);
-        let dimensions = self.make_dimensions(key);
+        let dimensions = self.compute_dimensions(key);
         self.entry_arrays.insert(key.clone(), dimensions.clone());
         dimensions
     }
 
-    fn make_dimensions(&mut self, key: &ArrayKey) -> Option<Dimensions> {
+    fn compute_dimensions(&mut self, key: &ArrayKey) -> Option<Dimensions> {
         let array = self.code.resolved.symbol(key.symbol);
         let shape = array.shape.as_ref()?;
         let constant_dimensions: Option<Dimensions> =
@@ -82,7 +82,7 @@ impl<'t> SymbolicUnit<'t> {
             return None;
         }
         let is_deferred = array.is_allocatable || array.is_pointer;
-        match self.code.declared.spec(key.symbol) {
+        match self.code.declared_arrays.spec(key.symbol) {
             Some((statement, spec)) if spec.dimensions.len() == rank => {
                 if is_deferred {
                     return self.deferred_dimensions(key, rank);
@@ -128,7 +128,7 @@ impl<'t> SymbolicUnit<'t> {
                 }
                 DimensionSpec::Colon(lower) => {
                     let lower = lower.as_ref().map_or(Some(constant(1)), &mut bound)?;
-                    let extent = place_term(self.entry_place(key, Aspect::Extent(index)));
+                    let extent = variable_term(self.entry_variable(key, Aspect::Extent(index)));
                     from_extent(lower, extent)?
                 }
             });
@@ -139,8 +139,8 @@ impl<'t> SymbolicUnit<'t> {
     /// Returns the dimensions that an allocation or a pointer assignment gave an array before the unit was entered.
     fn deferred_dimensions(&mut self, key: &ArrayKey, rank: usize) -> Option<Dimensions> {
         let unknown = (0..rank).map(|dimension| {
-            let lower = place_term(self.entry_place(key, Aspect::Lower(dimension)));
-            from_extent(lower, place_term(self.entry_place(key, Aspect::Extent(dimension))))
+            let lower = variable_term(self.entry_variable(key, Aspect::LowerBound(dimension)));
+            from_extent(lower, variable_term(self.entry_variable(key, Aspect::Extent(dimension))))
         });
         let unknown = unknown.collect::<Option<Dimensions>>()?;
         Some(self.with_allocation_bounds(key, unknown, None))
@@ -149,11 +149,11 @@ impl<'t> SymbolicUnit<'t> {
     /// Returns the lower and upper bounds that every allocation gives a deferred-shape array. If `state` is `None`, the
     /// bounds are in terms of entry values.
     fn allocation_bounds(&mut self, key: &ArrayKey, state: Option<&SymbolicState>) -> Option<Vec<Option<Term>>> {
-        let sums = self.entry.allocation_sums(key)?;
+        let sums = self.entry_values.allocation_sums(key)?;
         let mut value = |operand: &SizeOperand| match (operand, state) {
-            (SizeOperand::Variable(name), Some(_)) => self.entry.fixed_value(&mut self.store.places, name),
-            (SizeOperand::Sibling(name), Some(state)) => self.value(state, &self.code.sibling(key, name)?),
-            _ => self.entry.operand(&mut self.store.places, operand, Some(key)),
+            (SizeOperand::Variable(name), Some(_)) => self.entry_values.fixed_value(&mut self.store.variables, name),
+            (SizeOperand::Sibling(name), Some(state)) => self.value(state, &self.code.sibling_component(key, name)?),
+            _ => self.entry_values.operand(&mut self.store.variables, operand, Some(key)),
         };
         Some(sums.iter().map(|sum| sum_term(sum.as_ref()?, &mut value)).collect())
     }
@@ -188,7 +188,14 @@ impl<'t> SymbolicUnit<'t> {
 
     /// Creates a program point at the entry of the unit, for evaluating the expressions in declarations.
     fn point_on_entry<'p>(&'p mut self, state: &'p SymbolicState, statement: StatementId) -> Point<'p, 't> {
-        Point { unit: self, state, statement, chain: Vec::new(), reached: Condition::True, bound: Vec::new() }
+        Point {
+            unit: self,
+            state,
+            statement,
+            enclosing_loops: Vec::new(),
+            path_condition: Condition::True,
+            bound_names: Vec::new(),
+        }
     }
 
     /// Returns the dummy arrays of rank 2 or more whose declarations specify their shape.

@@ -8,13 +8,13 @@ use camfort_syntax::{CaseRange, Expression, StatementKind};
 use thin_vec::ThinVec;
 
 use super::point::Point;
-use super::store::{PlaceInfo, PlaceOrigin};
+use super::store::{VariableInfo, VariableOrigin};
 use super::unit::SymbolicUnit;
 
 impl SymbolicUnit<'_> {
     /// Returns the condition of each edge that leaves the block ending at `position`. DO statements are handled by the
     /// loop traversal.
-    pub fn branches(point: &mut Point<'_, '_>, position: FlowPosition, targets: &[BlockId]) -> Vec<Condition> {
+    pub fn edge_conditions(point: &mut Point<'_, '_>, position: FlowPosition, targets: &[BlockId]) -> Vec<Condition> {
         let (tree, flow) = (point.unit.code.tree, point.unit.code.flow);
         if targets.len() < 2 {
             return vec![Condition::True; targets.len()];
@@ -31,18 +31,18 @@ impl SymbolicUnit<'_> {
                 )
             }
             BranchChoice::Case { selector, cases } => select_case(point, targets, selector, &cases),
-            BranchChoice::Compared { value, outcomes } => compared(point, value, &outcomes),
+            BranchChoice::Comparison { value, outcomes } => comparison_conditions(point, value, &outcomes),
         });
-        conditions.unwrap_or_else(|| targets.iter().map(|_| unknown(point)).collect())
+        conditions.unwrap_or_else(|| targets.iter().map(|_| unknown_condition(point)).collect())
     }
 }
 
 /// Returns a new Boolean variable as the condition of a branch that is not modelled.
-fn unknown(point: &mut Point<'_, '_>) -> Condition {
+fn unknown_condition(point: &mut Point<'_, '_>) -> Condition {
     let region = point.region();
-    let origin = PlaceOrigin::Opaque(ThinVec::new());
-    let info = PlaceInfo { text: "a branch".into(), region, origin, definition: None };
-    Condition::Logical(point.unit.store.places.add(info), true)
+    let origin = VariableOrigin::Opaque(ThinVec::new());
+    let info = VariableInfo { text: "a branch".into(), region, origin, definition: None };
+    Condition::Logical(point.unit.store.variables.add(info), true)
 }
 
 fn select_case(
@@ -53,7 +53,7 @@ fn select_case(
 ) -> Option<Vec<Condition>> {
     let is_integer = point.is_integer(selector);
     let value = is_integer.then(|| point.integer(selector));
-    let reads = point.reads(selector);
+    let reads = point.variables_read(selector);
     let mut case_edges: Vec<(BlockId, Condition)> = Vec::new();
     let mut case_conditions = Vec::new();
     for &(block, ranges) in cases {
@@ -66,9 +66,9 @@ fn select_case(
                 let region = point.region();
                 let reads = reads.iter().copied().collect();
                 let origin =
-                    if point.is_data(selector) { PlaceOrigin::Data(reads) } else { PlaceOrigin::Opaque(reads) };
-                let info = PlaceInfo { text: "a case".into(), region, origin, definition: None };
-                Condition::Logical(point.unit.store.places.add(info), true)
+                    if point.is_data(selector) { VariableOrigin::Data(reads) } else { VariableOrigin::Opaque(reads) };
+                let info = VariableInfo { text: "a case".into(), region, origin, definition: None };
+                Condition::Logical(point.unit.store.variables.add(info), true)
             }
         };
         case_conditions.push(condition.clone());
@@ -105,7 +105,7 @@ fn in_range(point: &mut Point<'_, '_>, value: &camfort_math::symbolic::Term, ran
 }
 
 /// Returns the conditions on the edges of a computed GO TO or an arithmetic IF, if it tests an integer.
-fn compared(
+fn comparison_conditions(
     point: &mut Point<'_, '_>,
     expression: &Expression,
     outcomes: &[Vec<(Ordering, i64)>],

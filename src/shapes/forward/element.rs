@@ -1,14 +1,14 @@
 //! The values of array elements. Two reads have the same unknown value if their array and subscripts are equal and the
 //! array has not changed between them.
 
-use camfort_math::symbolic::{SymbolicVariable, Term, places_of};
+use camfort_math::symbolic::{SymbolicVariable, Term, collect_variables};
 use camfort_semantics::names::{PartClass, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 use camfort_source::limits;
 use camfort_syntax::{Expression, Reference};
 
 use super::point::Point;
-use super::store::PlaceOrigin;
+use super::store::VariableOrigin;
 
 /// The maximum length of the subscripts in the name of an element. Each `k = next(k, k)` would double that length.
 const MAX_SUBSCRIPTS_TEXT: usize = 200;
@@ -18,46 +18,47 @@ const MAX_SUBSCRIPTS_TEXT: usize = 200;
 pub(super) struct ArrayElement {
     pub array: ArrayKey,
     /// The term that identifies the version, or `None` for the values on entry.
-    pub values: Option<Term>,
+    pub version: Option<Term>,
     pub subscripts: Vec<Term>,
 }
 
 impl Point<'_, '_> {
     /// Returns the value of an element of an integer array, unless the array may change under another name.
     pub(super) fn element(&mut self, reference: &Reference) -> Option<Term> {
-        let (array, subscripts) = self.element_of(reference)?;
+        let (array, subscripts) = self.array_and_subscripts(reference)?;
         let type_ = self.unit.code.resolved.type_of(self.unit.code.tree, self.statement, reference)?;
-        if !type_.is_integer() || !self.unit.code.has_own_values(array.symbol) {
+        if !type_.is_integer() || !self.unit.code.is_unaliased(array.symbol) {
             return None;
         }
         let subscripts: Vec<Term> = subscripts.into_iter().map(|subscript| self.integer(subscript)).collect();
         let values = self.unit.changed_value(self.state, &array);
-        let element = ArrayElement { array, values, subscripts };
-        if let Some(cached_term) = self.unit.entry.elements.get(&element) {
+        let element = ArrayElement { array, version: values, subscripts };
+        if let Some(cached_term) = self.unit.entry_values.elements.get(&element) {
             return Some(cached_term.clone());
         }
         let mut sources: Vec<SymbolicVariable> = Vec::new();
-        element.values.iter().chain(&element.subscripts).for_each(|term| places_of(term, &mut sources));
-        let region = self.innermost(&sources);
-        let origin = if element.values.is_none() {
-            PlaceOrigin::Element
+        element.version.iter().chain(&element.subscripts).for_each(|term| collect_variables(term, &mut sources));
+        let region = self.innermost_varying_region(&sources);
+        let origin = if element.version.is_none() {
+            VariableOrigin::Element
         } else {
             let mut reads = Vec::new();
-            element.subscripts.iter().for_each(|term| places_of(term, &mut reads));
-            PlaceOrigin::Opaque(self.unit.store.with_inputs(reads).into())
+            element.subscripts.iter().for_each(|term| collect_variables(term, &mut reads));
+            VariableOrigin::Opaque(self.unit.store.with_inputs(reads).into())
         };
-        let subscripts: Vec<String> = element.subscripts.iter().map(|term| self.unit.store.places.text(term)).collect();
+        let subscripts: Vec<String> =
+            element.subscripts.iter().map(|term| self.unit.store.variables.text(term)).collect();
         let subscripts = subscripts.join(",");
         let subscripts_text = if limits::exceeds!(subscripts.len(), MAX_SUBSCRIPTS_TEXT) { "..." } else { &subscripts };
         let text = format!("{}({subscripts_text})", self.unit.code.name_of(&element.array));
-        let term = self.unit.store.places.term(text, region, origin);
-        self.unit.entry.elements.insert(element, term.clone());
+        let term = self.unit.store.variables.fresh_term(text, region, origin);
+        self.unit.entry_values.elements.insert(element, term.clone());
         Some(term)
     }
 
     /// Splits an element reference into array and subscripts, unless the array is a pointer or is a component of an
     /// array of structures.
-    fn element_of<'r>(&self, reference: &'r Reference) -> Option<(ArrayKey, Vec<&'r Expression>)> {
+    fn array_and_subscripts<'r>(&self, reference: &'r Reference) -> Option<(ArrayKey, Vec<&'r Expression>)> {
         let (last, before) = reference.parts.split_last()?;
         let [list] = last.lists.as_slice() else { return None };
         let is_simple_element = before.iter().all(|part| part.lists.is_empty())

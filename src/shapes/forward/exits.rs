@@ -6,7 +6,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::region::LoopRegionId;
 use super::state::SymbolicState;
-use super::store::Places;
+use super::store::VariableTable;
 
 /// The exits of a unit and the conditions under which its calls return, as found so far by symbolic execution.
 #[derive(Default)]
@@ -15,21 +15,21 @@ pub(super) struct UnitExits {
     pub paths: Vec<(Condition, SymbolicState)>,
     /// For each call, the condition under which it is executed. The key is the Boolean variable that means "the call
     /// returns".
-    pub leading_to_calls: FxHashMap<SymbolicVariable, Condition>,
+    pub call_conditions: FxHashMap<SymbolicVariable, Condition>,
     /// The first statement with a call that may end the program under unknown conditions.
     unmodelled_end: Option<StatementId>,
     /// The conditions that hold because calls returned.
-    has_returned: FxHashSet<Condition>,
+    return_conditions: FxHashSet<Condition>,
 }
 
 impl UnitExits {
     /// Records a condition that holds because a call returned.
-    pub(super) fn note_return(&mut self, condition: &Condition) {
-        self.has_returned.extend(condition.conjuncts().iter().cloned());
+    pub(super) fn record_return(&mut self, condition: &Condition) {
+        self.return_conditions.extend(condition.conjuncts().iter().cloned());
     }
 
     /// Records that a statement may end the program under unknown conditions.
-    pub(super) fn note_unmodelled_end(&mut self, id: StatementId) {
+    pub(super) fn record_unmodelled_end(&mut self, id: StatementId) {
         self.unmodelled_end = Some(self.unmodelled_end.map_or(id, |first| first.min(id)));
     }
 
@@ -40,15 +40,15 @@ impl UnitExits {
 
     /// Removes the conjuncts of a path condition that hold only because calls returned and that depend on the
     /// iterations of `loops`.
-    pub(super) fn in_each_iteration(
+    pub(super) fn without_iteration_returns(
         &self,
-        variables: &Places,
+        variables: &VariableTable,
         condition: &Condition,
         loops: &[LoopRegionId],
     ) -> Condition {
         let is_loop_dependent =
-            |part: &Condition| part.any_place(&mut |variable| loops.contains(&variables.info(variable).region));
-        let is_retained = |part: &&Condition| !is_loop_dependent(part) || !self.has_returned.contains(*part);
+            |part: &Condition| part.any_variable(&mut |variable| loops.contains(&variables.info(variable).region));
+        let is_retained = |part: &&Condition| !is_loop_dependent(part) || !self.return_conditions.contains(*part);
         Condition::all(condition.conjuncts().iter().filter(is_retained).cloned())
     }
 }

@@ -23,7 +23,7 @@ pub struct LastAccess {
 
 impl LastAccess {
     /// Returns whether this access is possible in every call in which `other` is.
-    fn accompanies(&self, other: &LastAccess) -> bool {
+    fn is_implied_by(&self, other: &LastAccess) -> bool {
         self.guard == Condition::True
             || self.guard.conjuncts().iter().all(|part| other.guard.conjuncts().contains(part))
     }
@@ -37,14 +37,14 @@ pub struct DummyAccess {
     /// The location of the reference.
     pub span: Span,
     /// The furthest elements that the reference accesses. There may be several if the array is passed to a procedure.
-    pub ends: Vec<LastAccess>,
+    pub last_accesses: Vec<LastAccess>,
 }
 
 /// An under-approximation of the part of a dummy array that a procedure accesses.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Footprint {
     /// The accesses that reach furthest into the array.
-    pub ends: Vec<LastAccess>,
+    pub last_accesses: Vec<LastAccess>,
 }
 
 impl Footprint {
@@ -53,15 +53,15 @@ impl Footprint {
     pub fn add(&mut self, access: LastAccess, size: Option<&Term>) {
         let reaches_end = |access: &LastAccess| size.is_some_and(|size| is_at_least(&access.position, size));
         let covers = |left: &LastAccess, right: &LastAccess| {
-            left.accompanies(right) && (reaches_end(left) || is_at_least(&left.position, &right.position))
+            left.is_implied_by(right) && (reaches_end(left) || is_at_least(&left.position, &right.position))
         };
-        if self.ends.iter().any(|recorded_access| covers(recorded_access, &access)) {
+        if self.last_accesses.iter().any(|recorded_access| covers(recorded_access, &access)) {
             return;
         }
-        self.ends.retain(|recorded_access| !covers(&access, recorded_access));
-        self.ends.insert(if reaches_end(&access) { 0 } else { self.ends.len() }, access);
-        if camfort_source::limits::exceeds!(self.ends.len(), MAX_ACCESSES) {
-            self.ends.pop();
+        self.last_accesses.retain(|recorded_access| !covers(&access, recorded_access));
+        self.last_accesses.insert(if reaches_end(&access) { 0 } else { self.last_accesses.len() }, access);
+        if camfort_source::limits::exceeds!(self.last_accesses.len(), MAX_ACCESSES) {
+            self.last_accesses.pop();
         }
     }
 }

@@ -37,7 +37,7 @@ impl SymbolicUnit<'_> {
                         .collect()
                 }
             };
-            let (counters, renewal) = (self.counters_at(execution), self.history.renewal(execution.chain));
+            let (counters, renewal) = (self.counters_at(execution), self.history.renewal(execution.enclosing_loops));
             changed.retain(|&symbol| !self.is_constant(symbol, &counters));
             let before = state.clone();
             for symbol in changed {

@@ -3,7 +3,7 @@
 //! In a counted loop such a variable is a linear function of the iteration. In `do while (n < limit)` it takes the
 //! place of the loop variable, so that the last iteration is known.
 
-use camfort_math::symbolic::{Atom, Condition, Relation, Term, constant, difference, maximum, place_term};
+use camfort_math::symbolic::{Atom, Condition, Relation, Term, constant, difference, maximum, variable_term};
 use camfort_syntax::{DoControl, StatementKind};
 
 use super::region::{Counter, LoopRegionId, is_within};
@@ -25,7 +25,7 @@ impl SymbolicUnit<'_> {
         let iterations_before =
             |counter_value: &Term| difference(counter_value, &counter.first)?.checked_mul(direction);
         let Some(last) = counter.last.as_ref().and_then(iterations_before) else { return };
-        let Some(completed) = iterations_before(&place_term(counter.place)) else { return };
+        let Some(completed) = iterations_before(&variable_term(counter.variable)) else { return };
         let trips = last.checked_add_constant(1).and_then(|trips| maximum(vec![constant(0), trips]));
         for (key, increment) in self.code.increments(&self.store.regions[region]) {
             let Some(start) = self.value(before, &key) else { continue };
@@ -47,7 +47,7 @@ impl SymbolicUnit<'_> {
         body_state: &SymbolicState,
     ) -> Option<()> {
         let (&region, tree) = (enclosing_loops.last()?, self.code.tree);
-        let header = self.code.flow.loops.loops[self.store.regions[region].of_loop?].header;
+        let header = self.code.flow.loops.loops[self.store.regions[region].do_loop?].header;
         let StatementKind::Do { control: DoControl::While(test), .. } = &tree.statements[header].kind else {
             return None;
         };
@@ -61,9 +61,9 @@ impl SymbolicUnit<'_> {
             let value = self.value(body_state, &key)?;
             let Some((atom @ &Atom::SymbolicVariable(variable), 1)) = value.single_term() else { continue };
             if margin.coefficient(atom) != -increment
-                || test.any_place(&mut |test_variable| {
+                || test.any_variable(&mut |test_variable| {
                     test_variable != variable
-                        && is_within(&self.store.regions, self.store.places.info(test_variable).region, region)
+                        && is_within(&self.store.regions, self.store.variables.info(test_variable).region, region)
                 })
             {
                 continue;
@@ -72,11 +72,11 @@ impl SymbolicUnit<'_> {
             let has_passed = |from: &Term, to: &Term| {
                 Some(Condition::compare(Relation::NotNegative, difference(to, from)?.checked_mul(increment)?))
             };
-            self.store.places.define(variable, has_passed(&first, &value)?);
+            self.store.variables.define(variable, has_passed(&first, &value)?);
             let counter = Counter {
-                place: variable,
+                variable,
                 name: self.code.name_of(&key),
-                runs: has_passed(&first, &last)?,
+                runs_if: has_passed(&first, &last)?,
                 value,
                 lower: first.clone(),
                 upper: last.clone(),

@@ -1,12 +1,12 @@
 //! The results of inquiry functions: the extents and bounds of arrays.
 
-use camfort_math::symbolic::{Condition, Term, constant, places_of, product, sum};
+use camfort_math::symbolic::{Condition, Term, collect_variables, constant, product, sum};
 use camfort_syntax::ArgumentList;
 use camfort_syntax::intrinsics::Intrinsic;
 
 use super::point::Point;
 use super::state::DimensionBounds;
-use super::store::PlaceOrigin;
+use super::store::VariableOrigin;
 
 impl Point<'_, '_> {
     /// Evaluates SIZE, LBOUND or UBOUND with a scalar result.
@@ -16,9 +16,9 @@ impl Point<'_, '_> {
         let dimension = match function.argument("dim", list, names) {
             None if function.name == "size" => None,
             None => return None,
-            Some(dimension) => Some(usize::try_from(self.context().constant(dimension)?).ok()?.checked_sub(1)?),
+            Some(dimension) => Some(usize::try_from(self.context().integer_constant(dimension)?).ok()?.checked_sub(1)?),
         };
-        let array_dimensions = self.whole_array(array);
+        let array_dimensions = self.whole_array_dimensions(array);
         match (function.name, dimension) {
             ("size", None) => {
                 let extents = self.shape(array)?;
@@ -58,10 +58,10 @@ impl Point<'_, '_> {
         }
         let empty_bound = constant(i64::from(is_lower));
         let mut variables = Vec::new();
-        places_of(&bound, &mut variables);
-        let region = self.innermost(&variables);
+        collect_variables(&bound, &mut variables);
+        let region = self.innermost_varying_region(&variables);
         Some(self.unit.store.inquired_bound((region, bound.clone(), empty_bound.clone()), |store| {
-            let term = store.places.term(text, region, PlaceOrigin::Joined);
+            let term = store.variables.fresh_term(text, region, VariableOrigin::Joined);
             let one = constant(1);
             let non_empty_case = [Condition::at_most(&one, extent), Condition::equal(&term, &bound)];
             let empty_case = [Condition::less(extent, &one), Condition::equal(&term, &empty_bound)];

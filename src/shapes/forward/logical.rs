@@ -1,13 +1,13 @@
 //! Translates logical expressions into conditions.
 
-use camfort_math::symbolic::{Atom, Condition, Term, constant, place_term};
-use camfort_semantics::flow::canonical;
+use camfort_math::symbolic::{Atom, Condition, Term, constant, variable_term};
+use camfort_semantics::flow::canonical_symbol;
 use camfort_semantics::names::BaseType;
 use camfort_semantics::values::{ArrayKey, logical_condition};
 use camfort_syntax::{Expression, ExpressionKind, Reference};
 
 use super::point::Point;
-use super::store::{Aspect, PlaceInfo, PlaceOrigin};
+use super::store::{Aspect, VariableInfo, VariableOrigin};
 
 impl Point<'_, '_> {
     /// Translates a logical expression into a condition.
@@ -15,38 +15,41 @@ impl Point<'_, '_> {
         match logical_condition(self, expression) {
             Some(condition) => condition,
             None => {
-                let reads = self.reads(expression);
+                let reads = self.variables_read(expression);
                 let text = self.text(expression.span);
                 let region = self.region();
                 let reads = reads.into();
-                let origin =
-                    if self.is_of_data(expression) { PlaceOrigin::Data(reads) } else { PlaceOrigin::Opaque(reads) };
-                let info = PlaceInfo { text: text.into(), region, origin, definition: None };
-                Condition::Logical(self.unit.store.places.add(info), true)
+                let origin = if self.is_data_test(expression) {
+                    VariableOrigin::Data(reads)
+                } else {
+                    VariableOrigin::Opaque(reads)
+                };
+                let info = VariableInfo { text: text.into(), region, origin, definition: None };
+                Condition::Logical(self.unit.store.variables.add(info), true)
             }
         }
     }
 
     /// Evaluates a logical expression as an integer term that is 0 for false.
-    pub fn truth(&mut self, expression: &Expression) -> Term {
+    pub fn logical_term(&mut self, expression: &Expression) -> Term {
         match self.condition(expression) {
             Condition::True => constant(1),
             Condition::False => constant(0),
-            Condition::Logical(variable, true) => place_term(variable),
+            Condition::Logical(variable, true) => variable_term(variable),
             condition @ (Condition::Compare(..)
             | Condition::Logical(_, false)
             | Condition::All(_)
             | Condition::Any(_)) => {
                 let text = self.text(expression.span);
                 let region = self.region();
-                let info = PlaceInfo { text: text.into(), region, origin: PlaceOrigin::Joined, definition: None };
-                let variable = self.unit.store.places.add(info);
+                let info = VariableInfo { text: text.into(), region, origin: VariableOrigin::Joined, definition: None };
+                let variable = self.unit.store.variables.add(info);
                 let equivalence = Condition::any([
                     Condition::all([Condition::Logical(variable, true), condition.clone()]),
                     Condition::all([Condition::Logical(variable, false), condition.not()]),
                 ]);
-                self.unit.store.places.define(variable, equivalence);
-                place_term(variable)
+                self.unit.store.variables.define(variable, equivalence);
+                variable_term(variable)
             }
         }
     }
@@ -61,8 +64,9 @@ impl Point<'_, '_> {
             {
                 let name = argument.as_name()?;
                 let symbol = self.unit.code.resolved.symbol_at(self.statement, name.name)?;
-                let key = ArrayKey { symbol: canonical(self.unit.code.resolved, symbol), components: Vec::new() };
-                return Some(Condition::Logical(self.unit.entry_place(&key, Aspect::Present), true));
+                let key =
+                    ArrayKey { symbol: canonical_symbol(self.unit.code.resolved, symbol), components: Vec::new() };
+                return Some(Condition::Logical(self.unit.entry_variable(&key, Aspect::Present), true));
             }
             return None;
         }

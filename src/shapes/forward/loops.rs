@@ -10,7 +10,7 @@ use super::point::Point;
 use super::region::{LoopRegion, LoopRegionId};
 use super::state::SymbolicState;
 use super::step::Execution;
-use super::store::{PlaceInfo, PlaceOrigin};
+use super::store::{VariableInfo, VariableOrigin};
 use super::unit::SymbolicUnit;
 
 /// The two paths from the header of a counted loop: into the body, and past the loop.
@@ -37,21 +37,25 @@ impl SymbolicUnit<'_> {
         self.havoc_changed(state, &mut after, region, outer);
         let mut point = self.point_at(state, id, outer, path_condition);
         let range = match control {
-            DoControl::Counted { variable, lower, upper, step } => {
-                count(&mut point, region, (variable, lower, upper, step.as_deref()), (&mut body_state, &mut after))
-            }
+            DoControl::Counted { variable, lower, upper, step } => add_do_counter(
+                &mut point,
+                region,
+                (variable, lower, upper, step.as_deref()),
+                (&mut body_state, &mut after),
+            ),
             DoControl::Concurrent(header) => {
-                point.chain = enclosing_loops.to_vec();
-                concurrent(&mut point, region, header)
+                point.enclosing_loops = enclosing_loops.to_vec();
+                add_concurrent_counters(&mut point, region, header)
             }
             DoControl::Forever | DoControl::While(_) => Condition::True,
         };
         let mut exit_condition = path_condition.clone();
         if self.store.regions[region].exits.is_left_early() {
-            let (text, origin) = ("the loop ends".into(), PlaceOrigin::Opaque(ThinVec::new()));
-            let info = PlaceInfo { text, region: outer.last().copied().unwrap_or_default(), origin, definition: None };
-            let variable = self.store.places.add(info);
-            self.store.places.add_dependence(variable, &range);
+            let (text, origin) = ("the loop ends".into(), VariableOrigin::Opaque(ThinVec::new()));
+            let info =
+                VariableInfo { text, region: outer.last().copied().unwrap_or_default(), origin, definition: None };
+            let variable = self.store.variables.add(info);
+            self.store.variables.add_dependence(variable, &range);
             self.store.regions[region].ends_normally = Some(variable);
             exit_condition = Condition::all([exit_condition, Condition::Logical(variable, true)]);
         }
@@ -63,7 +67,7 @@ impl SymbolicUnit<'_> {
 
     /// Returns whether a region is a counted loop.
     pub(super) fn is_counted(&self, region: LoopRegionId) -> bool {
-        let Some(id) = self.store.regions[region].of_loop else { return false };
+        let Some(id) = self.store.regions[region].do_loop else { return false };
         let header = self.code.flow.loops.loops[id].header;
         let StatementKind::Do { control, .. } = &self.code.tree.statements[header].kind else { return false };
         matches!(control, DoControl::Counted { .. } | DoControl::Concurrent(_))
@@ -93,7 +97,7 @@ impl SymbolicUnit<'_> {
         let path_condition = Condition::True;
         let positions = repeated_positions(self.code.flow, &self.store.regions[region]).into_iter();
         let executions: Vec<Execution<'_>> = positions
-            .map(|position| Execution { position, chain: enclosing_loops, reached: &path_condition })
+            .map(|position| Execution { position, enclosing_loops, path_condition: &path_condition })
             .collect();
         self.havoc_at(before, state, &executions);
         self.havoc_assigned(before, state, &executions);
@@ -104,12 +108,12 @@ impl SymbolicUnit<'_> {
 /// `top = k` in `if (found) then; top = k; exit; end if`. Their effects are not visible in any iteration, or after the
 /// loop completes normally.
 fn repeated_positions(flow: &UnitFlow, region: &LoopRegion) -> Vec<FlowPosition> {
-    let positions = (region.first.raw()..=region.end.raw()).map(FlowPosition::from_raw);
+    let positions = (region.first.raw()..=region.last.raw()).map(FlowPosition::from_raw);
     if !region.exits.is_left_early() {
         return positions.collect();
     }
     let control = &flow.control;
-    let (header, last) = (control.block_of[region.first], control.block_of[region.end]);
+    let (header, last) = (control.block_of[region.first], control.block_of[region.last]);
     let mut exit_blocks: FxHashSet<BlockId> = FxHashSet::default();
     for block in (header.raw() + 1..=last.raw()).rev().map(BlockId::from_raw) {
         if control.successors(block).all(|next| next < header || last < next || exit_blocks.contains(&next)) {
@@ -121,7 +125,7 @@ fn repeated_positions(flow: &UnitFlow, region: &LoopRegion) -> Vec<FlowPosition>
 
 /// Adds the counter of `do variable = lower, upper, step` to a region, and gives the variable its values inside and
 /// after the loop. Returns the condition that the counter lies within its bounds.
-fn count(
+fn add_do_counter(
     point: &mut Point<'_, '_>,
     region: LoopRegionId,
     (variable, lower, upper, step): (&Reference, &Expression, &Expression, Option<&Expression>),
@@ -129,12 +133,12 @@ fn count(
 ) -> Condition {
     let code = point.unit.code;
     let (lower, upper) = (point.integer(lower), point.integer(upper));
-    let step = step.map_or(Some(1), |step| step_of(point, step));
+    let step = step.map_or(Some(1), |step| constant_step(point, step));
     let name = match variable.as_name() {
         Some(name) => code.tree.names.text(name.name).to_owned(),
         None => point.text(code.tree.statements[point.statement].span),
     };
-    let (range, value) = point.unit.store.counter(region, name, lower.clone(), upper.clone(), step);
+    let (range, value) = point.unit.store.add_counter(region, name, lower.clone(), upper.clone(), step);
     if !code.resolved.type_of(code.tree, point.statement, variable).is_some_and(|type_| type_.is_integer()) {
         return Condition::True;
     }
@@ -154,22 +158,26 @@ fn count(
 }
 
 /// Returns the value of a loop's step, if it is a non-zero constant.
-pub fn step_of(point: &mut Point<'_, '_>, step: &Expression) -> Option<i64> {
+pub fn constant_step(point: &mut Point<'_, '_>, step: &Expression) -> Option<i64> {
     point.integer(step).as_constant().filter(|&step| step != 0)
 }
 
 /// Evaluates the counters and the mask of DO CONCURRENT or FORALL.
-pub fn concurrent(point: &mut Point<'_, '_>, region: LoopRegionId, header: &ConcurrentHeader) -> Condition {
+pub fn add_concurrent_counters(
+    point: &mut Point<'_, '_>,
+    region: LoopRegionId,
+    header: &ConcurrentHeader,
+) -> Condition {
     let mut parts = Vec::new();
     for control in &header.controls {
         let (lower, upper) = (point.integer(&control.lower), point.integer(&control.upper));
-        let step = control.step.as_ref().map_or(Some(1), |step| step_of(point, step));
+        let step = control.step.as_ref().map_or(Some(1), |step| constant_step(point, step));
         let name = point.unit.code.tree.names.text(control.variable.name).to_owned();
-        let (range, value) = point.unit.store.counter(region, name, lower, upper, step);
+        let (range, value) = point.unit.store.add_counter(region, name, lower, upper, step);
         parts.push(range);
         let binding = (control.variable.name, value);
-        point.unit.store.regions[region].names.push(binding.clone());
-        point.bound.push(binding);
+        point.unit.store.regions[region].index_names.push(binding.clone());
+        point.bound_names.push(binding);
     }
     if let Some(mask) = &header.mask {
         parts.push(point.condition(mask));

@@ -60,16 +60,17 @@ mod unit;
 mod walk;
 
 pub use call::{
-    CallSubstitution, ExplicitArgument, callee_obligations, explicit_arguments, note_provisos, passed_footprint,
+    CallSubstitution, ExplicitArgument, callee_obligations, explicit_arguments, passed_footprint, record_provisos,
     result_shape,
 };
 pub use check::{
-    CheckedStatement, Equality, Gap, ObligationChecker, Verdict, VerdictCounts, check_statement, dump, is_of_callee,
+    CheckedStatement, Equality, Gap, ObligationChecker, Verdict, VerdictCounts, all_unproved_have_rule,
+    check_statement, dump,
 };
 pub use code::{ProcedureCall, UnitCode, UnitParts};
 pub use entry::{FactContradiction, ProgramFacts};
 pub use footprint::{DummyAccess, Footprint, LastAccess, is_at_least};
-pub use loops::{concurrent, step_of};
+pub use loops::{add_concurrent_counters, constant_step};
 pub use obligation::{
     Amount, Anomaly, BoundedSubscript, NamedArray, Obligation, ObligationSource, StatementObligations, Subject,
     Tolerance,
@@ -79,7 +80,8 @@ pub use region::{Counter, Iteration, LoopRegion, LoopRegionId, LoopRegions, NotA
 pub use reshape::allocated_bounds;
 pub use state::{DimensionBounds, Dimensions, SymbolicState, explicit_dimension, extent_between, from_extent};
 pub use store::{
-    Aspect, EntryValue, EntryVariable, Instance, PlaceInfo, PlaceOrigin, Places, ValueStore, truths, unclamped,
+    Aspect, EntryValue, EntryVariable, Instance, ValueStore, VariableInfo, VariableOrigin, VariableTable,
+    boolean_variables, unclamped,
 };
 pub use summarise::{AssumptionOptions, summarise};
 pub use summary::{Assumption, Callees, DummySummary, ProcedureSummary, SharedChanges, SummaryParts};

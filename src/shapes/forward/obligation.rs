@@ -33,7 +33,7 @@ pub struct Obligation {
 #[derive(Clone, Debug)]
 pub enum Tolerance {
     /// The subscript exceeds its dimension, but addresses a later column of the same contiguous array.
-    Walk,
+    MultiColumnWalk,
     /// The called procedure is not known to access all of its dummy array. The condition states that the actual
     /// argument has all elements that the procedure is known to access.
     UnusedSurplus(Condition),
@@ -56,9 +56,9 @@ pub enum Subject {
     /// Two sizes, where the available size must be at least the required size.
     Sizes {
         /// The available size.
-        there: Amount,
+        available: Amount,
         /// The required size.
-        needed: Amount,
+        required: Amount,
     },
     /// A precondition of a callee.
     Callee {
@@ -81,18 +81,18 @@ impl Subject {
                 [&subscript.value, &subscript.lower].into_iter().chain(&subscript.upper).collect()
             }
             Subject::Shapes { left, right, .. } => vec![&left.1, &right.1],
-            Subject::Sizes { there: available, needed: required } => vec![&available.number, &required.number],
+            Subject::Sizes { available, required } => vec![&available.number, &required.number],
             Subject::Callee { .. } => Vec::new(),
         }
     }
 
     /// Returns the code that a message about the subject quotes.
-    pub fn quoted(&self) -> Vec<&str> {
+    pub fn quoted_code(&self) -> Vec<&str> {
         match self {
             Subject::Subscript(subscript) => vec![&subscript.array],
             Subject::Shapes { left, right, .. } => vec![&left.0, &right.0],
-            Subject::Sizes { there: available, needed: required } => {
-                available.owner.iter().chain(&required.owner).map(String::as_str).collect()
+            Subject::Sizes { available, required } => {
+                available.quoted_code.iter().chain(&required.quoted_code).map(String::as_str).collect()
             }
             Subject::Callee { procedure, .. } => vec![procedure],
         }
@@ -107,31 +107,31 @@ pub struct Amount {
     /// The value of the size.
     pub number: Term,
     /// Whether the word "elements" follows the number.
-    pub of_elements: bool,
+    pub counts_elements: bool,
     /// The code that the clause quotes, if any: `x`.
-    pub owner: Option<String>,
+    pub quoted_code: Option<String>,
 }
 
 impl Amount {
     /// Creates an amount that is followed by the word "elements".
-    pub fn of_elements(clause: impl Into<String>, number: Term) -> Self {
-        Amount { clause: clause.into(), number, of_elements: true, owner: None }
+    pub fn in_elements(clause: impl Into<String>, number: Term) -> Self {
+        Amount { clause: clause.into(), number, counts_elements: true, quoted_code: None }
     }
 
     /// Creates an amount that is printed without the word "elements".
     pub fn new(clause: impl Into<String>, number: Term) -> Self {
-        Amount { clause: clause.into(), number, of_elements: false, owner: None }
+        Amount { clause: clause.into(), number, counts_elements: false, quoted_code: None }
     }
 
     /// Records the code that the clause quotes.
     #[must_use]
-    pub fn with_owner(self, owner: impl Into<String>) -> Self {
-        Amount { owner: Some(owner.into()), ..self }
+    pub fn with_quoted_code(self, owner: impl Into<String>) -> Self {
+        Amount { quoted_code: Some(owner.into()), ..self }
     }
 
     /// Formats the clause with `number` as the text of the number.
     pub fn text(&self, number: &str) -> String {
-        let unit = match (self.of_elements, number) {
+        let unit = match (self.counts_elements, number) {
             (false, _) => "",
             (true, "1") => " element",
             (true, _) => " elements",
@@ -182,7 +182,7 @@ pub struct StatementObligations {
     /// The obligations, in order of evaluation.
     pub obligations: Vec<Obligation>,
     /// The extents of the statement's array operands. Each is assumed to be at least 1 unless that is impossible.
-    pub operands: Vec<Term>,
+    pub operand_extents: Vec<Term>,
     /// The arrays that the statement names.
     pub arrays: Vec<NamedArray>,
     /// Behaviour that does not make the program fail but is probably unintended.
@@ -201,7 +201,7 @@ pub struct Anomaly {
     /// The condition under which the code at `span` is executed, given that the statement is executed.
     pub guard: Condition,
     /// The condition under which the behaviour is not suspicious.
-    pub meant: Condition,
+    pub harmless_if: Condition,
     /// The message of the finding.
     pub message: String,
     /// The variables that the message quotes. The first is the array that has the anomaly.
@@ -219,5 +219,5 @@ pub trait ObligationSource {
     fn shape(&self, point: &mut Point<'_, '_>, expression: &camfort_syntax::Expression) -> Option<Vec<Term>>;
 
     /// Returns the number of elements that an actual argument passes by sequence association, if that is known.
-    fn storage(&self, point: &mut Point<'_, '_>, actual: &camfort_syntax::Expression) -> Option<Term>;
+    fn passed_element_count(&self, point: &mut Point<'_, '_>, actual: &camfort_syntax::Expression) -> Option<Term>;
 }

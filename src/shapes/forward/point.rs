@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use camfort_math::symbolic::{Condition, SymbolicVariable, Term, constant, places_of};
-use camfort_semantics::flow::{associated_element, canonical, scalar_of};
+use camfort_math::symbolic::{Condition, SymbolicVariable, Term, collect_variables, constant};
+use camfort_semantics::flow::{associated_element, canonical_symbol, scalar_variable};
 use camfort_semantics::names::{ExpressionContext, PartClass, SymbolId};
 use camfort_semantics::values::{ArrayKey, Translator, integer_term, intrinsic_term};
 use camfort_source::{Span, limits};
@@ -13,7 +13,7 @@ use camfort_syntax::{ArgumentList, Expression, ExpressionKind, Name, Reference, 
 
 use super::region::LoopRegionId;
 use super::state::{DimensionBounds, SymbolicState};
-use super::store::PlaceOrigin;
+use super::store::VariableOrigin;
 use super::unit::SymbolicUnit;
 
 /// The maximum number of shapes that are computed to find the shape of one expression. The bounds of a section are
@@ -29,11 +29,11 @@ pub struct Point<'p, 't> {
     /// The statement.
     pub statement: StatementId,
     /// The enclosing loops, outermost first.
-    pub chain: Vec<LoopRegionId>,
+    pub enclosing_loops: Vec<LoopRegionId>,
     /// The path condition.
-    pub reached: Condition,
+    pub path_condition: Condition,
     /// Names that are bound to terms and do not refer to variables, innermost last.
-    pub bound: Vec<(Name, Term)>,
+    pub bound_names: Vec<(Name, Term)>,
 }
 
 impl<'t> Point<'_, 't> {
@@ -44,14 +44,14 @@ impl<'t> Point<'_, 't> {
 
     /// Returns the region of the innermost enclosing loop, or the region of the whole unit.
     pub fn region(&self) -> LoopRegionId {
-        self.chain.last().copied().unwrap_or_default()
+        self.enclosing_loops.last().copied().unwrap_or_default()
     }
 
     /// Returns the innermost enclosing loop in which one of `variables` varies, or else the region of the whole unit.
-    pub(super) fn innermost(&self, variables: &[SymbolicVariable]) -> LoopRegionId {
+    pub(super) fn innermost_varying_region(&self, variables: &[SymbolicVariable]) -> LoopRegionId {
         let regions: Vec<LoopRegionId> =
-            variables.iter().map(|&variable| self.unit.store.places.info(variable).region).collect();
-        self.chain.iter().rev().find(|region| regions.contains(region)).copied().unwrap_or_default()
+            variables.iter().map(|&variable| self.unit.store.variables.info(variable).region).collect();
+        self.enclosing_loops.iter().rev().find(|region| regions.contains(region)).copied().unwrap_or_default()
     }
 
     /// Returns the text of a part of the statement.
@@ -62,15 +62,15 @@ impl<'t> Point<'_, 't> {
     /// Creates a symbolic variable for an unmodelled value that is computed from the variables in `reads`.
     pub fn opaque(&mut self, text: impl Into<Arc<str>>, reads: Vec<SymbolicVariable>) -> Term {
         let region = self.region();
-        self.unit.store.places.term(text, region, PlaceOrigin::Opaque(reads.into()))
+        self.unit.store.variables.fresh_term(text, region, VariableOrigin::Opaque(reads.into()))
     }
 
     /// Evaluates an integer expression.
     pub fn integer(&mut self, expression: &Expression) -> Term {
-        match self.context().constant(expression).map(constant).or_else(|| integer_term(self, expression)) {
+        match self.context().integer_constant(expression).map(constant).or_else(|| integer_term(self, expression)) {
             Some(term) => term,
             None => {
-                let reads = self.reads(expression);
+                let reads = self.variables_read(expression);
                 let text = self.text(expression.span);
                 self.opaque(text, reads)
             }
@@ -89,7 +89,8 @@ impl<'t> Point<'_, 't> {
 
     /// Returns the variable that a scalar reference denotes.
     pub fn scalar_key(&self, reference: &Reference) -> Option<ArrayKey> {
-        let (symbol, components) = scalar_of(self.unit.code.tree, self.unit.code.resolved, self.statement, reference)?;
+        let (symbol, components) =
+            scalar_variable(self.unit.code.tree, self.unit.code.resolved, self.statement, reference)?;
         let is_pointer = !components.is_empty()
             && self
                 .unit
@@ -103,17 +104,20 @@ impl<'t> Point<'_, 't> {
         if matches!(function.name, "size" | "lbound" | "ubound") {
             self.inquiry(function, list)
         } else if function.evaluation == Some(Evaluation::And) {
-            self.masked(list)
+            self.iand_with_constant(list)
         } else {
             intrinsic_term(self, expression, function, list)
         }
     }
 
     /// Evaluates `iand(i, m)` for a constant `m >= 0`. The result lies in 0..m.
-    fn masked(&mut self, list: &ArgumentList) -> Option<Term> {
+    fn iand_with_constant(&mut self, list: &ArgumentList) -> Option<Term> {
         let arguments: Vec<&Expression> = list.items.iter().filter_map(|item| item.expression()).collect();
-        let mask = arguments.iter().filter_map(|argument| self.context().constant(argument)).find(|mask| *mask >= 0)?;
-        let reads = arguments.iter().flat_map(|argument| self.reads(argument)).collect();
+        let mask = arguments
+            .iter()
+            .filter_map(|argument| self.context().integer_constant(argument))
+            .find(|mask| *mask >= 0)?;
+        let reads = arguments.iter().flat_map(|argument| self.variables_read(argument)).collect();
         let term = self.opaque("iand(...)", reads);
         let range = [Condition::at_most(&constant(0), &term)?, Condition::at_most(&term, &constant(mask))?];
         self.define(&term, Condition::all(range));
@@ -121,7 +125,7 @@ impl<'t> Point<'_, 't> {
     }
 
     /// Returns the dimensions of an expression that is a whole array.
-    pub fn whole_array(&mut self, expression: &Expression) -> Option<std::rc::Rc<[DimensionBounds]>> {
+    pub fn whole_array_dimensions(&mut self, expression: &Expression) -> Option<std::rc::Rc<[DimensionBounds]>> {
         let ExpressionKind::Reference(reference) = &expression.kind else { return None };
         if reference.parts.last().is_some_and(|part| part.lists.is_empty()) {
             return self.dimensions(reference);
@@ -131,7 +135,7 @@ impl<'t> Point<'_, 't> {
 
     /// Returns the extents of an expression.
     pub fn shape(&mut self, expression: &Expression) -> Option<Vec<Term>> {
-        let (source, is_outermost) = (self.unit.source, self.unit.shape_requests == 0);
+        let (source, is_outermost) = (self.unit.obligation_source, self.unit.shape_requests == 0);
         self.unit.shape_requests += 1;
         if limits::exceeds!(self.unit.shape_requests, MAX_SHAPE_REQUESTS) {
             return None;
@@ -146,14 +150,14 @@ impl<'t> Point<'_, 't> {
     /// Records a condition that always holds for `term`, if the term is a single symbolic variable.
     pub fn define(&mut self, term: &Term, definition: Condition) {
         let mut variables = Vec::new();
-        places_of(term, &mut variables);
+        collect_variables(term, &mut variables);
         if let [variable] = variables.as_slice() {
-            self.unit.store.places.define(*variable, definition);
+            self.unit.store.variables.define(*variable, definition);
         }
     }
 
     /// Returns the symbolic variables that an expression reads: scalars, and the extents of whole arrays.
-    pub fn reads(&mut self, expression: &Expression) -> Vec<SymbolicVariable> {
+    pub fn variables_read(&mut self, expression: &Expression) -> Vec<SymbolicVariable> {
         let mut references = Vec::new();
         walk_subexpressions(expression, &mut |inner| {
             if let ExpressionKind::Reference(reference) = &inner.kind {
@@ -163,22 +167,22 @@ impl<'t> Point<'_, 't> {
         let mut variables = Vec::new();
         for reference in references {
             if let Some(name) = reference.as_name()
-                && let Some((_, term)) = self.bound.iter().rev().find(|(bound, _)| *bound == name.name)
+                && let Some((_, term)) = self.bound_names.iter().rev().find(|(bound, _)| *bound == name.name)
             {
-                places_of(term, &mut variables);
+                collect_variables(term, &mut variables);
                 continue;
             }
             if let Some(term) = self.unit.named_constant(self.statement, reference) {
-                places_of(&term, &mut variables);
+                collect_variables(&term, &mut variables);
             } else if let Some(key) = self.scalar_key(reference) {
                 if let Some(term) = self.unit.value(self.state, &key) {
-                    places_of(&term, &mut variables);
+                    collect_variables(&term, &mut variables);
                 }
             } else if let Some(dimensions) = self.dimensions(reference)
                 && reference.parts.iter().all(|part| part.lists.is_empty())
             {
                 let extents = dimensions.iter().filter_map(|dimension| dimension.extent.as_ref());
-                extents.for_each(|extent| places_of(extent, &mut variables));
+                extents.for_each(|extent| collect_variables(extent, &mut variables));
             }
         }
         self.unit.store.with_inputs(variables)
@@ -199,7 +203,7 @@ impl<'t> Point<'_, 't> {
     pub fn dimensions(&mut self, reference: &Reference) -> Option<std::rc::Rc<[DimensionBounds]>> {
         let last = *self.classes(reference).last()?;
         let PartClass::Array { rank: 1.. } = last else { return None };
-        let symbol = canonical(self.unit.code.resolved, self.symbol(reference)?);
+        let symbol = canonical_symbol(self.unit.code.resolved, self.symbol(reference)?);
         if associated_element(self.unit.code.tree, self.unit.code.resolved, symbol).is_some()
             && reference.parts.len() > 1
         {
@@ -228,7 +232,7 @@ impl Translator for Point<'_, '_> {
 
     fn integer_reference(&mut self, expression: &Expression, reference: &Reference) -> Option<Term> {
         if let Some(name) = reference.as_name()
-            && let Some((_, term)) = self.bound.iter().rev().find(|(bound, _)| *bound == name.name)
+            && let Some((_, term)) = self.bound_names.iter().rev().find(|(bound, _)| *bound == name.name)
         {
             return Some(term.clone());
         }
@@ -243,9 +247,9 @@ impl Translator for Point<'_, '_> {
         self.logical_value(reference)
     }
 
-    fn merged(&mut self, _: &Expression, mask: Condition, if_true: Term, if_false: Term) -> Option<Term> {
+    fn merge_value(&mut self, _: &Expression, mask: Condition, if_true: Term, if_false: Term) -> Option<Term> {
         let region = self.region();
-        let term = self.unit.store.places.term("merge(...)", region, PlaceOrigin::Joined);
+        let term = self.unit.store.variables.fresh_term("merge(...)", region, VariableOrigin::Joined);
         let chosen = Condition::any([
             Condition::all([mask.clone(), Condition::equal(&term, &if_true)?]),
             Condition::all([mask.not(), Condition::equal(&term, &if_false)?]),

@@ -8,7 +8,7 @@
 use std::rc::Rc;
 
 use camfort_math::symbolic::{Condition, SymbolicVariable, Term};
-use camfort_semantics::flow::{BlockId, EarlyExits, FlowPosition, LoopId, Repetition, UnitFlow, early_exits};
+use camfort_semantics::flow::{BlockId, EarlyExits, FlowPosition, LoopId, LoopRange, UnitFlow, early_exits};
 use camfort_source::limits;
 use camfort_syntax::{Name, StatementKind, Tree};
 use oxc_index::{IndexVec, define_index_type};
@@ -29,9 +29,9 @@ pub struct LoopRegion {
     /// The region's first statement.
     pub first: FlowPosition,
     /// The region's last statement.
-    pub end: FlowPosition,
+    pub last: FlowPosition,
     /// The DO construct, if the region is one.
-    pub of_loop: Option<LoopId>,
+    pub do_loop: Option<LoopId>,
     /// The ways in which control may leave the loop before all iterations are complete.
     pub exits: EarlyExits,
     /// The targets of backward jumps, other than the region's first block.
@@ -39,12 +39,12 @@ pub struct LoopRegion {
     /// The loop's counters. They are set when symbolic execution reaches the loop.
     pub counters: Vec<Counter>,
     /// The index names that are local to this loop (DO CONCURRENT, FORALL, implied DO), with their values.
-    pub names: Vec<(Name, Term)>,
+    pub index_names: Vec<(Name, Term)>,
     /// The values that symbolic variables other than counters have in the first iteration. A variable is added when
     /// it is first read.
     pub first_values: Vec<(SymbolicVariable, Term)>,
     /// The condition under which the loop is reached.
-    pub entered: Option<Condition>,
+    pub entry_condition: Option<Condition>,
     /// The Boolean variable for "all iterations complete", if the loop may be left early.
     pub ends_normally: Option<SymbolicVariable>,
 }
@@ -53,22 +53,22 @@ pub struct LoopRegion {
 #[derive(Clone, Debug)]
 pub struct Counter {
     /// The symbolic variable that differs in each iteration.
-    pub place: SymbolicVariable,
+    pub variable: SymbolicVariable,
     /// The name of the loop variable.
     pub name: String,
     /// The value of the loop variable.
     pub value: Term,
-    /// The value of `place` in the first iteration.
+    /// The value of `variable` in the first iteration.
     pub first: Term,
-    /// The value of `place` in the last iteration, if it can be expressed.
+    /// The value of `variable` in the last iteration, if it can be expressed.
     pub last: Option<Term>,
     /// The initial value of the loop variable.
     pub lower: Term,
     /// The limit of the loop variable.
     pub upper: Term,
     /// The condition on the bounds that holds if the loop runs at least once.
-    pub runs: Condition,
-    /// Whether `place` decreases from one iteration to the next.
+    pub runs_if: Condition,
+    /// Whether `variable` decreases from one iteration to the next.
     pub is_descending: bool,
 }
 
@@ -78,7 +78,7 @@ pub struct Iteration {
     /// The loop.
     pub region: LoopRegionId,
     /// One bit for each counter, set if the counter has its last value.
-    pub lasts: usize,
+    pub last_value_bits: usize,
     /// The distance from the counter's first or last value to the nearest iteration in which the inner loops run. For
     /// example, it is -1 for the last `i` of `do i = 1, n` if the inner loop is `do j = i + 1, n`.
     pub shift: i64,
@@ -87,7 +87,7 @@ pub struct Iteration {
 impl Iteration {
     /// Returns whether a counter has its last value.
     pub fn is_last(&self, number: usize) -> bool {
-        number < usize::BITS as usize && self.lasts & (1 << number) != 0
+        number < usize::BITS as usize && self.last_value_bits & (1 << number) != 0
     }
 
     /// Returns the value of a counter's symbolic variable in this iteration, if it can be expressed.
@@ -111,18 +111,18 @@ pub(super) struct Replacement {
     /// A cache of substituted conditions.
     pub conditions: FxHashMap<Condition, Condition>,
     /// A cache of substituted path conditions.
-    pub reached: FxHashMap<Condition, Rc<ReachedThere>>,
+    pub path_conditions: FxHashMap<Condition, Rc<IterationPathCondition>>,
 }
 
 /// The path condition of a statement in selected loop iterations.
 #[derive(Debug)]
-pub(super) struct ReachedThere {
+pub(super) struct IterationPathCondition {
     /// The condition that holds in the selected iterations if the statement is reached in any iteration.
-    pub around: Condition,
+    pub context: Condition,
     /// The condition that the statement is nevertheless not reached in the selected iterations.
-    pub unreached: Condition,
-    /// The unknown variables that can each make `unreached` true, whatever the other variables are.
-    pub unknown: Vec<SymbolicVariable>,
+    pub not_reached: Condition,
+    /// The unknown variables that can each make `not_reached` true, whatever the other variables are.
+    pub unknown_variables: Vec<SymbolicVariable>,
 }
 
 define_index_type! {
@@ -136,7 +136,7 @@ pub(super) struct Replacements {
     /// The substitutions.
     pub all: IndexVec<ReplacementId, Replacement>,
     /// The substitution for each list of iterations, or `None` if it cannot be expressed.
-    pub numbers: FxHashMap<Iterations, Option<ReplacementId>>,
+    pub by_iterations: FxHashMap<Iterations, Option<ReplacementId>>,
 }
 
 /// The regions of a unit.
@@ -168,29 +168,29 @@ pub fn regions(tree: &Tree, flow: &UnitFlow) -> Result<LoopRegions, NotAnalysed>
     if flow.loops.loops.iter().any(|flow_loop| limits::exceeds!(flow_loop.depth as usize, MAX_DEPTH)) {
         return Err(NotAnalysed::TooManyLoops);
     }
-    let ranges = ranges(tree, flow)?;
+    let ranges = region_ranges(tree, flow)?;
     let last = FlowPosition::new(flow.statements.len().saturating_sub(1));
-    let unit_region = LoopRegion { end: last, ..LoopRegion::default() };
+    let unit_region = LoopRegion { last, ..LoopRegion::default() };
     let mut regions = LoopRegions::from_vec(vec![unit_region]);
     let mut open = vec![LoopRegionId::new(0)];
     let repetitions: Vec<_> =
-        ranges.iter().map(|&(first, end, do_loop)| Repetition { first, end, is_do: do_loop.is_some() }).collect();
+        ranges.iter().map(|&(first, end, do_loop)| LoopRange { first, last: end, is_do: do_loop.is_some() }).collect();
     let exits = early_exits(tree, &flow.statements, &flow.control, &repetitions);
     for ((first, end, do_loop), exits) in ranges.into_iter().zip(exits) {
-        while open.len() > 1 && open.last().is_some_and(|&outer_region| regions[outer_region].end < first) {
+        while open.len() > 1 && open.last().is_some_and(|&outer_region| regions[outer_region].last < first) {
             open.pop();
         }
         if limits::exceeds!(open.len(), MAX_DEPTH) {
             return Err(NotAnalysed::TooManyLoops);
         }
         let region =
-            LoopRegion { parent: open.last().copied(), first, end, of_loop: do_loop, exits, ..LoopRegion::default() };
+            LoopRegion { parent: open.last().copied(), first, last: end, do_loop, exits, ..LoopRegion::default() };
         open.push(regions.push(region));
     }
     let blocks = &flow.control.blocks;
     for (source, target) in edges(flow).filter(|(source, target)| target <= source) {
         let (from, to) = (blocks[source].last, blocks[target].first);
-        if let Some(enclosing_region) = regions.iter_mut().rfind(|region| region.first <= to && from <= region.end)
+        if let Some(enclosing_region) = regions.iter_mut().rfind(|region| region.first <= to && from <= region.last)
             && enclosing_region.first != to
             && !enclosing_region.reentries.contains(&target)
         {
@@ -202,14 +202,15 @@ pub fn regions(tree: &Tree, flow: &UnitFlow) -> Result<LoopRegions, NotAnalysed>
 
 type PositionRange = (FlowPosition, FlowPosition, Option<LoopId>);
 
-fn ranges(tree: &Tree, flow: &UnitFlow) -> Result<Vec<PositionRange>, NotAnalysed> {
+fn region_ranges(tree: &Tree, flow: &UnitFlow) -> Result<Vec<PositionRange>, NotAnalysed> {
     let is_do = |id: LoopId| {
         let flow_loop = &flow.loops.loops[id];
         matches!(tree.statements[flow_loop.header].kind, StatementKind::Do { .. })
     };
     let do_loops = flow.loops.loops.indices().filter(|&id| is_do(id));
-    let mut loops: Vec<PositionRange> =
-        do_loops.map(|id| (flow.loops.loops[id].first, flow.loops.loops[id].end, Some(id))).collect();
+    let mut loops: Vec<PositionRange> = do_loops
+        .map(|id| (flow.loops.loops[id].first_position, flow.loops.loops[id].last_position, Some(id)))
+        .collect();
     let blocks = &flow.control.blocks;
     let jumps: Vec<_> = edges(flow).map(|(source, target)| (blocks[source], blocks[target].first)).collect();
     let jumps_into = |first, end| {
@@ -259,10 +260,10 @@ fn edges(flow: &UnitFlow) -> impl Iterator<Item = (BlockId, BlockId)> {
 }
 
 /// Returns the regions around a position, outermost first, excluding the unit itself.
-pub(super) fn chain(regions: &LoopRegions, position: FlowPosition) -> Vec<LoopRegionId> {
+pub(super) fn enclosing_regions(regions: &LoopRegions, position: FlowPosition) -> Vec<LoopRegionId> {
     // Inner regions come later, and the regions around one position are nested.
     let loops = regions.iter_enumerated().skip(1);
-    loops.filter(|(_, region)| region.first <= position && position <= region.end).map(|(id, _)| id).collect()
+    loops.filter(|(_, region)| region.first <= position && position <= region.last).map(|(id, _)| id).collect()
 }
 
 /// Returns whether `region` is `ancestor` or lies inside it.

@@ -2,7 +2,7 @@
 //! assignment to an allocatable array.
 
 use camfort_math::symbolic::{Term, constant};
-use camfort_semantics::flow::canonical;
+use camfort_semantics::flow::canonical_symbol;
 use camfort_semantics::names::ScopeKind;
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::{Argument, ArgumentValue, Expression, Identifier, Reference, StatementId, StatementKind};
@@ -12,7 +12,7 @@ use super::state::{
     DimensionBounds, Dimensions, SymbolicState, dimensions_of_extents, explicit_dimension, extent_between, from_extent,
 };
 use super::step::Execution;
-use super::store::PlaceOrigin;
+use super::store::VariableOrigin;
 use super::unit::SymbolicUnit;
 
 impl<'t> SymbolicUnit<'t> {
@@ -29,7 +29,10 @@ impl<'t> SymbolicUnit<'t> {
             .iter()
             .filter_map(|execution| {
                 let id = flow.statements[execution.position];
-                Some((execution, self.code.assigned_array(id, self.code.tree.statements[id].kind.executed())?))
+                Some((
+                    execution,
+                    self.code.assigned_array(id, self.code.tree.statements[id].kind.executed_statement())?,
+                ))
             })
             .collect();
         loop {
@@ -69,7 +72,7 @@ impl<'t> SymbolicUnit<'t> {
     /// Returns the dimensions of an allocatable array after an array assignment. If the shape is unchanged, so are the
     /// lower bounds. Otherwise the lower bounds come from the assigned value if it is a whole array, and are 1 if it is
     /// not.
-    pub(super) fn reallocated(
+    pub(super) fn reallocated_dimensions(
         &mut self,
         old: Option<Dimensions>,
         source_dimensions: Option<Dimensions>,
@@ -90,7 +93,7 @@ impl<'t> SymbolicUnit<'t> {
             let new_lower = new_lower.unwrap_or_else(|| constant(1));
             let lower = match old.as_ref().map(|old| &old[dimension].lower) {
                 Some(lower) if *lower == new_lower => new_lower,
-                _ => self.store.places.term("lbound", region, PlaceOrigin::Joined),
+                _ => self.store.variables.fresh_term("lbound", region, VariableOrigin::Joined),
             };
             from_extent(lower, extent)
         });
@@ -116,7 +119,7 @@ impl<'t> SymbolicUnit<'t> {
         let mut point = self.point(before, execution, id);
         let new_dimensions = match (last.lists.first(), model) {
             (Some(list), _) => allocated_bounds(&mut point, &list.items),
-            (None, Some(model)) => match point.whole_array(model) {
+            (None, Some(model)) => match point.whole_array_dimensions(model) {
                 Some(dimensions) => Some(dimensions),
                 None => point.shape(model).and_then(dimensions_of_extents),
             },
@@ -131,7 +134,7 @@ impl<'t> SymbolicUnit<'t> {
         self.history.set_array(state, &key, new_dimensions);
     }
 
-    pub(super) fn point_to(
+    pub(super) fn assign_pointer(
         &mut self,
         before: &SymbolicState,
         state: &mut SymbolicState,
@@ -143,7 +146,7 @@ impl<'t> SymbolicUnit<'t> {
         let Some(key) = self.code.key_of(id, target) else { return };
         let Some(last) = target.parts.last() else { return };
         let mut point = self.point(before, execution, id);
-        let source_dimensions = point.whole_array(value);
+        let source_dimensions = point.whole_array_dimensions(value);
         let extents = match &source_dimensions {
             Some(dimensions) => dimensions.iter().map(|dimension| dimension.extent.clone()).collect(),
             None => point.shape(value),
@@ -170,7 +173,7 @@ impl<'t> SymbolicUnit<'t> {
         let StatementKind::Associate(associations) = kind else { return };
         for association in associations {
             let Some(symbol) = self.code.resolved.symbol_at(id + 1, association.name.name) else { continue };
-            if canonical(self.code.resolved, symbol) != symbol {
+            if canonical_symbol(self.code.resolved, symbol) != symbol {
                 continue;
             }
             let key = ArrayKey { symbol, components: Vec::new() };
@@ -178,7 +181,7 @@ impl<'t> SymbolicUnit<'t> {
             let selector = &association.selector;
             let mut point = self.point(before, execution, id);
             if is_array {
-                let dimensions = match point.whole_array(selector) {
+                let dimensions = match point.whole_array_dimensions(selector) {
                     Some(selector_dimensions) => Some(selector_dimensions),
                     None => point.shape(selector).and_then(dimensions_of_extents),
                 };
@@ -196,7 +199,7 @@ impl<'t> SymbolicUnit<'t> {
         if !matches!(self.code.resolved.scope_kind(scope), ScopeKind::Block(_)) {
             return;
         }
-        let declared = self.code.declared;
+        let declared = self.code.declared_arrays;
         let mut arrays: Vec<_> =
             declared.specs().filter(|(symbol, ..)| self.code.resolved.symbol(*symbol).scope == scope).collect();
         arrays.sort_by_key(|(symbol, ..)| *symbol);
@@ -228,7 +231,7 @@ impl<'t> SymbolicUnit<'t> {
         let [from, to, ..] = arguments.as_slice() else { return };
         let (Some(from_key), Some(to_key)) = (self.code.key_of(id, from), self.code.key_of(id, to)) else { return };
         let Some(symbol) = self.code.resolved.symbol_at(id, from.parts[0].name.name) else { return };
-        let symbol = canonical(self.code.resolved, symbol);
+        let symbol = canonical_symbol(self.code.resolved, symbol);
         let dimensions = self.dimensions(before, id, symbol, from);
         self.history.set_array(state, &to_key, dimensions);
         self.history.set_array(state, &from_key, None);

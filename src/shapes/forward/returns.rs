@@ -1,7 +1,7 @@
 //! The facts that follow from reaching a statement: earlier calls returned, and earlier exits were not taken. Also
 //! computes the condition under which a procedure returns.
 
-use camfort_math::symbolic::{Condition, SymbolicVariable, places_of};
+use camfort_math::symbolic::{Condition, SymbolicVariable, collect_variables};
 use camfort_semantics::flow::{BlockId, FlowPosition};
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::ArrayKey;
@@ -13,8 +13,8 @@ use super::code::ProcedureCall;
 use super::point::Point;
 use super::region::LoopRegionId;
 use super::state::SymbolicState;
-use super::store::{PlaceInfo, PlaceOrigin};
-use super::summary::Returns;
+use super::store::{VariableInfo, VariableOrigin};
+use super::summary::ReturnCondition;
 use super::unit::SymbolicUnit;
 
 /// The maximum number of comparisons in a return condition that is exported to callers.
@@ -22,7 +22,7 @@ const MAX_RETURN: usize = 20;
 
 impl SymbolicUnit<'_> {
     /// Returns the path condition after the calls of a statement have returned.
-    pub(super) fn after_calls(
+    pub(super) fn condition_after_calls(
         &mut self,
         state: &SymbolicState,
         position: FlowPosition,
@@ -38,9 +38,9 @@ impl SymbolicUnit<'_> {
         let kind = &tree.statements[id].kind;
         let calls = self.code.calls(id);
         let is_known_to_stop = calls.has_stop();
-        let StatementKind::Call { procedure } = kind.executed() else {
+        let StatementKind::Call { procedure } = kind.executed_statement() else {
             if is_known_to_stop {
-                self.exits.note_unmodelled_end(id);
+                self.exits.record_unmodelled_end(id);
             }
             return path_condition;
         };
@@ -50,17 +50,17 @@ impl SymbolicUnit<'_> {
         let mut point = self.point_at(state, id, enclosing_loops, &path_condition);
         let call_guard =
             if let StatementKind::If { condition, .. } = kind { Some(point.condition(condition)) } else { None };
-        let Returns { condition, is_exact } = returns_of(&mut point, procedure);
+        let ReturnCondition { condition, is_exact } = callee_return_condition(&mut point, procedure);
         let is_modelled = condition == Condition::False || is_exact && calls.callees().count() == 1;
         let has_returned =
             call_guard.as_ref().map_or(condition.clone(), |guard| Condition::implies(guard, condition.clone()));
-        self.exits.note_return(&has_returned);
+        self.exits.record_return(&has_returned);
         let sources = Condition::all([path_condition.clone(), has_returned]);
         if is_modelled {
             return sources;
         }
         if is_known_to_stop {
-            self.exits.note_unmodelled_end(id);
+            self.exits.record_unmodelled_end(id);
         }
         let constructs = std::iter::successors(tree.construct_of[id], |&construct| tree.constructs[construct].parent);
         let is_branching = |construct: ConstructId| {
@@ -85,10 +85,14 @@ impl SymbolicUnit<'_> {
         call_guard: &Condition,
     ) -> Condition {
         let region = enclosing_loops.last().copied().unwrap_or_default();
-        let origin = PlaceOrigin::Data(reads.into());
-        let variable =
-            self.store.places.add(PlaceInfo { text: "the call returns".into(), region, origin, definition: None });
-        self.exits.leading_to_calls.insert(variable, call_guard.clone());
+        let origin = VariableOrigin::Data(reads.into());
+        let variable = self.store.variables.add(VariableInfo {
+            text: "the call returns".into(),
+            region,
+            origin,
+            definition: None,
+        });
+        self.exits.call_conditions.insert(variable, call_guard.clone());
         Condition::Logical(variable, true)
     }
 
@@ -103,17 +107,17 @@ impl SymbolicUnit<'_> {
         let arguments = self.code.calls(id).arguments();
         let is_read = |symbol: &SymbolId| {
             self.code.is_shared(*symbol)
-                && self.code.resolved.symbol(*symbol).type_.is_none_or(|type_| !type_.base.is_data())
+                && self.code.resolved.symbol(*symbol).type_.is_none_or(|type_| !type_.base.is_character_or_floating())
         };
         let shared: Vec<&ArrayKey> = self.code.mentioned.keys.iter().filter(|key| is_read(&key.symbol)).collect();
         let mut point = self.point_at(state, id, enclosing_loops, path_condition);
-        let mut reads: Vec<_> = arguments.into_iter().flat_map(|argument| point.reads(argument)).collect();
+        let mut reads: Vec<_> = arguments.into_iter().flat_map(|argument| point.variables_read(argument)).collect();
         for key in shared {
             let extents = match self.known_dimensions(state, key) {
                 Some(dimensions) => dimensions.iter().filter_map(|dimension| dimension.extent.clone()).collect(),
                 None => self.value(state, key).into_iter().collect::<Vec<_>>(),
             };
-            extents.iter().for_each(|term| places_of(term, &mut reads));
+            extents.iter().for_each(|term| collect_variables(term, &mut reads));
         }
         reads.sort_unstable();
         reads.dedup();
@@ -121,7 +125,7 @@ impl SymbolicUnit<'_> {
     }
 
     /// Returns the path condition after a statement that may end the unit.
-    pub(super) fn after_end(
+    pub(super) fn condition_after_possible_end(
         &mut self,
         state: &SymbolicState,
         id: StatementId,
@@ -130,11 +134,11 @@ impl SymbolicUnit<'_> {
     ) -> Condition {
         let tree = self.code.tree;
         let kind = &tree.statements[id].kind;
-        let is_return = matches!(kind.executed(), StatementKind::Return(_));
+        let is_return = matches!(kind.executed_statement(), StatementKind::Return(_));
         if !is_return && !self.code.ends_program(id) {
             return path_condition;
         }
-        self.note_end(enclosing_loops, &path_condition);
+        self.record_possible_end(enclosing_loops, &path_condition);
         let StatementKind::If { condition, .. } = kind else {
             if is_return {
                 self.exits.paths.push((path_condition.clone(), state.clone()));
@@ -142,7 +146,7 @@ impl SymbolicUnit<'_> {
             return path_condition;
         };
         let condition = self.point_at(state, id, enclosing_loops, &path_condition).condition(condition);
-        self.note_end(enclosing_loops, &condition);
+        self.record_possible_end(enclosing_loops, &condition);
         if is_return {
             self.exits.paths.push((Condition::all([path_condition.clone(), condition.clone()]), state.clone()));
         }
@@ -151,16 +155,16 @@ impl SymbolicUnit<'_> {
 
     /// Records that whether the enclosing loops run to completion depends on `exit_condition`, the condition under which
     /// control leaves the unit.
-    fn note_end(&mut self, enclosing_loops: &[LoopRegionId], exit_condition: &Condition) {
+    fn record_possible_end(&mut self, enclosing_loops: &[LoopRegionId], exit_condition: &Condition) {
         let ends: Vec<_> =
             enclosing_loops.iter().filter_map(|&region| self.store.regions[region].ends_normally).collect();
         for variable in ends {
-            self.store.places.add_dependence(variable, exit_condition);
+            self.store.variables.add_dependence(variable, exit_condition);
         }
     }
 
     /// Records the path condition at the end of the unit.
-    pub(super) fn note_last(&mut self, block: BlockId, path_condition: &Condition, state: &SymbolicState) {
+    pub(super) fn record_final_exit(&mut self, block: BlockId, path_condition: &Condition, state: &SymbolicState) {
         let control = &self.code.flow.control;
         let last = self.code.flow.statements[control.blocks[block].last];
         let has_ended =
@@ -171,47 +175,48 @@ impl SymbolicUnit<'_> {
     }
 
     /// Returns the condition under which the unit returns to its callers. The unit must have been executed.
-    pub fn returns(&mut self) -> Returns {
-        let unknown = Returns { condition: Condition::True, is_exact: false };
+    pub fn return_condition(&mut self) -> ReturnCondition {
+        let unknown = ReturnCondition { condition: Condition::True, is_exact: false };
         // The set of arguments depends on the entry point.
         let is_entry = |id: &StatementId| matches!(self.code.tree.statements[*id].kind, StatementKind::Entry { .. });
         let exit_condition = Condition::any(self.exits.paths.iter().map(|(path_condition, _)| path_condition.clone()));
         if limits::exceeds!(exit_condition.size(), MAX_RETURN) || self.code.flow.statements.iter().any(is_entry) {
             return unknown;
         }
-        let condition = self.follows_for_entry(&exit_condition);
+        let condition = self.weaken_to_entry_values(&exit_condition);
         let may_stop = |id: StatementId| {
-            let kind = self.code.tree.statements[id].kind.executed();
+            let kind = self.code.tree.statements[id].kind.executed_statement();
             matches!(kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_))
                 || self.code.calls(id).may_stop() && !self.code.ends_program(id)
         };
         let is_exact = condition == exit_condition
             && !self.code.flow.effects.calls.iter().any(|&call| may_stop(self.code.flow.statements[call]));
-        Returns { condition, is_exact }
+        ReturnCondition { condition, is_exact }
     }
 
     /// Weakens a condition so that it mentions only entry values.
-    fn follows_for_entry(&mut self, condition: &Condition) -> Condition {
+    fn weaken_to_entry_values(&mut self, condition: &Condition) -> Condition {
         match condition {
-            Condition::All(parts) => Condition::all(parts.iter().map(|part| self.follows_for_entry(part))),
-            Condition::Any(parts) => Condition::any(parts.iter().map(|part| self.follows_for_entry(part))),
+            Condition::All(parts) => Condition::all(parts.iter().map(|part| self.weaken_to_entry_values(part))),
+            Condition::Any(parts) => Condition::any(parts.iter().map(|part| self.weaken_to_entry_values(part))),
             Condition::True | Condition::False => condition.clone(),
             Condition::Compare(..) | Condition::Logical(..) => {
                 let mut variables = Vec::new();
-                condition.places(&mut variables);
-                let counts = |&variable: &_| matches!(self.store.places.info(variable).origin, PlaceOrigin::Counted);
+                condition.collect_variables(&mut variables);
+                let counts =
+                    |&variable: &_| matches!(self.store.variables.info(variable).origin, VariableOrigin::Counter);
                 let counts = variables.iter().any(counts);
-                if counts || !self.store.is_of_entry(condition) { Condition::True } else { condition.clone() }
+                if counts || !self.store.depends_only_on_entry(condition) { Condition::True } else { condition.clone() }
             }
         }
     }
 }
 
 /// Returns a callee's return condition in the caller's terms, as far as it can be expressed.
-fn returns_of(point: &mut Point<'_, '_>, procedure: &Reference) -> Returns {
-    let unknown = Returns { condition: Condition::True, is_exact: false };
+fn callee_return_condition(point: &mut Point<'_, '_>, procedure: &Reference) -> ReturnCondition {
+    let unknown = ReturnCondition { condition: Condition::True, is_exact: false };
     let calls = point.unit.code.calls(point.statement);
-    let Some(ProcedureCall { site, callees }) = calls.made_by(procedure) else { return unknown };
+    let Some(ProcedureCall { site, callees }) = calls.call_for(procedure) else { return unknown };
     let mut return_conditions = Vec::new();
     let mut is_exact = callees.len() == 1;
     for callee in callees {
@@ -219,7 +224,7 @@ fn returns_of(point: &mut Point<'_, '_>, procedure: &Reference) -> Returns {
         is_exact &= callee.returns.is_exact;
         let mut binding = CallSubstitution::new(callee, site);
         let parts = callee.returns.condition.conjuncts().iter().map(|part| {
-            let bound = binding.condition(point, part);
+            let bound = binding.translate_condition(point, part);
             is_exact &= bound.is_some();
             bound.unwrap_or(Condition::True)
         });
@@ -228,6 +233,6 @@ fn returns_of(point: &mut Point<'_, '_>, procedure: &Reference) -> Returns {
     if return_conditions.is_empty() {
         unknown
     } else {
-        Returns { condition: Condition::any(return_conditions), is_exact }
+        ReturnCondition { condition: Condition::any(return_conditions), is_exact }
     }
 }

@@ -5,7 +5,7 @@
 
 use camfort_math::symbolic::{Condition, constant};
 use camfort_project::program::data::{SizeOperand, StatedFact};
-use camfort_semantics::flow::canonical;
+use camfort_semantics::flow::canonical_symbol;
 use camfort_semantics::names::{SymbolKind, SymbolType};
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::Name;
@@ -13,34 +13,39 @@ use camfort_syntax::Name;
 use super::entry::FactContradiction;
 use super::region::LoopRegionId;
 use super::state::SymbolicState;
-use super::store::PlaceOrigin;
+use super::store::VariableOrigin;
 use super::unit::SymbolicUnit;
 
 impl<'t> SymbolicUnit<'t> {
     /// Adds each fact that the configuration states to the definitions of the entry values that the fact mentions. A
     /// fact that contradicts those definitions is not added.
     pub(super) fn assume_stated_facts(&mut self) {
-        for fact in self.entry.applied.program.stated {
+        for fact in self.entry_values.applied_facts.program.stated {
             let Some(condition) = self.stated_condition(fact, &SymbolicState::default()) else { continue };
             let query = self.store.with_definitions(condition.clone());
             if self.solver.is_impossible(&[query]) {
                 let sources = self.fact_sources(&[condition], &[]);
-                self.stated.contradictions.push(FactContradiction { fact, is_assigned: false, sources });
+                self.stated_facts.contradictions.push(FactContradiction { fact, is_assigned: false, sources });
                 continue;
             }
-            let source = format!("the configuration states '{}' ({})", fact.text, fact.place);
-            condition.each_place(|variable| {
-                self.entry.applied.add_fact(&mut self.store.places, variable, condition.clone(), source.clone())
+            let source = format!("the configuration states '{}' ({})", fact.text, fact.location);
+            condition.for_each_variable(|variable| {
+                self.entry_values.applied_facts.add_fact(
+                    &mut self.store.variables,
+                    variable,
+                    condition.clone(),
+                    source.clone(),
+                )
             });
-            self.stated.assumed.push(fact);
+            self.stated_facts.assumed.push(fact);
         }
     }
 
     /// Returns the stated facts that are false on entry or at an exit of the unit. Call this after symbolic execution
     /// of the unit.
     pub fn contradicted_facts(&mut self) -> Vec<FactContradiction<'t>> {
-        let mut contradictions = self.stated.contradictions.clone();
-        for fact in self.stated.assumed.clone() {
+        let mut contradictions = self.stated_facts.contradictions.clone();
+        for fact in self.stated_facts.assumed.clone() {
             let is_broken = self.exits.paths.clone().into_iter().any(|(path_condition, state)| {
                 let Some(condition) = self.stated_condition(fact, &state) else { return false };
                 let fact_query = self.store.with_definitions(Condition::all([path_condition.clone(), condition]));
@@ -71,8 +76,10 @@ impl<'t> SymbolicUnit<'t> {
                 }
                 None if name.contains('%') => return None,
                 None => {
-                    let new = || self.store.places.term(name.as_str(), LoopRegionId::new(0), PlaceOrigin::Element);
-                    self.stated.unknown.entry(name).or_insert_with(new).clone()
+                    let new = || {
+                        self.store.variables.fresh_term(name.as_str(), LoopRegionId::new(0), VariableOrigin::Element)
+                    };
+                    self.stated_facts.undeclared_values.entry(name).or_insert_with(new).clone()
                 }
             };
             term = term.checked_add_multiple(&value, factor)?;
@@ -85,8 +92,10 @@ impl<'t> SymbolicUnit<'t> {
         let names: Vec<Name> =
             designator.split('%').map(|name| self.code.tree.names.get(name)).collect::<Option<_>>()?;
         let (&first, components) = names.split_first()?;
-        let symbol =
-            canonical(self.code.resolved, self.code.resolved.symbol_at(*self.code.flow.statements.last()?, first)?);
+        let symbol = canonical_symbol(
+            self.code.resolved,
+            self.code.resolved.symbol_at(*self.code.flow.statements.last()?, first)?,
+        );
         let variable = self.code.resolved.symbol(symbol);
         let is_visible = matches!(variable.kind, SymbolKind::Parameter(_))
             || matches!(variable.kind, SymbolKind::Variable) && (variable.is_dummy || self.code.is_shared(symbol));

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use camfort_math::symbolic::{Atom, Condition};
-use camfort_semantics::flow::{FlowPosition, canonical, is_statement_function};
+use camfort_semantics::flow::{FlowPosition, canonical_symbol, is_statement_function};
 use camfort_semantics::names::{BaseType, PartClass, SymbolId, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::{Expression, Intent, Reference, StatementId, StatementKind, declarative};
@@ -20,15 +20,15 @@ use super::unit::SymbolicUnit;
 pub struct Execution<'s> {
     pub position: FlowPosition,
     /// The loops that enclose the statement.
-    pub chain: &'s [LoopRegionId],
+    pub enclosing_loops: &'s [LoopRegionId],
     /// The path condition.
-    pub reached: &'s Condition,
+    pub path_condition: &'s Condition,
 }
 
 impl Execution<'_> {
     /// Returns the region of the innermost enclosing loop, or the region of the whole unit.
     pub(super) fn region(&self) -> LoopRegionId {
-        self.chain.last().copied().unwrap_or_default()
+        self.enclosing_loops.last().copied().unwrap_or_default()
     }
 }
 
@@ -39,7 +39,7 @@ impl<'t> SymbolicUnit<'t> {
         let id = self.code.flow.statements[execution.position];
         let before = state.clone();
         let kind = &tree.statements[id].kind;
-        self.act(&before, state, execution, id, kind);
+        self.execute_action(&before, state, execution, id, kind);
     }
 
     pub(super) fn point<'p>(
@@ -48,12 +48,19 @@ impl<'t> SymbolicUnit<'t> {
         execution: &Execution<'_>,
         statement: StatementId,
     ) -> Point<'p, 't> {
-        let chain = execution.chain.to_vec();
-        let bound = chain.iter().flat_map(|&region| self.store.regions[region].names.clone()).collect();
-        Point { unit: self, state, statement, chain, reached: execution.reached.clone(), bound }
+        let chain = execution.enclosing_loops.to_vec();
+        let bound = chain.iter().flat_map(|&region| self.store.regions[region].index_names.clone()).collect();
+        Point {
+            unit: self,
+            state,
+            statement,
+            enclosing_loops: chain,
+            path_condition: execution.path_condition.clone(),
+            bound_names: bound,
+        }
     }
 
-    fn act(
+    fn execute_action(
         &mut self,
         before: &SymbolicState,
         state: &mut SymbolicState,
@@ -64,14 +71,14 @@ impl<'t> SymbolicUnit<'t> {
         if let StatementKind::If { condition, action } = kind {
             let value = self.point(before, execution, id).condition(condition);
             let mut evaluated = before.clone();
-            self.define_what_unknown_may(&mut evaluated, execution, id, &StatementKind::IfThen(condition.clone()));
+            self.havoc_undeclared_arguments(&mut evaluated, execution, id, &StatementKind::IfThen(condition.clone()));
             let mut changed = evaluated.clone();
-            self.act(&evaluated, &mut changed, execution, id, &action.kind);
+            self.execute_action(&evaluated, &mut changed, execution, id, &action.kind);
             *state = self.history.join(&[(value.not(), evaluated), (value, changed)], execution.region());
             return;
         }
-        let known_scalars = self.apply(before, state, execution, id, kind);
-        let renewal = self.history.renewal(execution.chain);
+        let known_scalars = self.apply_modelled_effects(before, state, execution, id, kind);
+        let renewal = self.history.renewal(execution.enclosing_loops);
         // Callers can also enter here.
         if let StatementKind::Entry { .. } = kind {
             for symbol in self.code.mentioned.symbols() {
@@ -80,19 +87,19 @@ impl<'t> SymbolicUnit<'t> {
         }
         for reference in self.code.reshaped_by(id, kind) {
             if let Some(symbol) = self.code.resolved.symbol_at(id, reference.parts[0].name.name) {
-                self.history.forget_aliases(state, canonical(self.code.resolved, symbol));
+                self.history.forget_aliases(state, canonical_symbol(self.code.resolved, symbol));
             }
         }
-        self.define_what_unknown_may(state, execution, id, kind);
+        self.havoc_undeclared_arguments(state, execution, id, kind);
         self.havoc_defined(before, state, execution, &known_scalars, renewal);
         if let StatementKind::Call { procedure } = kind {
             self.move_allocation(before, state, id, procedure);
         }
-        self.allocate_by_callee(before, state, execution, id, kind);
+        self.apply_callee_allocations(before, state, execution, id, kind);
     }
 
     /// Applies the effects of a statement that are modelled. Returns the scalars whose new values are known.
-    fn apply(
+    fn apply_modelled_effects(
         &mut self,
         before: &SymbolicState,
         state: &mut SymbolicState,
@@ -118,7 +125,7 @@ impl<'t> SymbolicUnit<'t> {
                 }
             }
             StatementKind::PointerAssignment { target, value } => {
-                self.point_to(before, state, execution, id, target, value);
+                self.assign_pointer(before, state, execution, id, target, value);
             }
             StatementKind::Associate(_) => self.associate(before, state, execution, id, kind),
             StatementKind::Block => self.declare_in_block(before, state, id),
@@ -183,12 +190,12 @@ impl<'t> SymbolicUnit<'t> {
         let is_logical = type_.is_some_and(|type_| type_.base == BaseType::Logical);
         let is_integer = type_.is_some_and(|type_| type_.is_integer());
         match class {
-            Some(PartClass::Scalar) if is_logical && !self.code.tree.hides(id) => {
-                let truth = self.point(before, execution, id).truth(value);
+            Some(PartClass::Scalar) if is_logical && !self.code.tree.is_fypp_generated(id) => {
+                let truth = self.point(before, execution, id).logical_term(value);
                 self.history.set_scalar(state, &key, truth);
                 known_scalars.insert(key.clone());
             }
-            Some(PartClass::Scalar) if is_integer && !self.code.tree.hides(id) => {
+            Some(PartClass::Scalar) if is_integer && !self.code.tree.is_fypp_generated(id) => {
                 let mut point = self.point(before, execution, id);
                 let is_number = point.is_integer(value);
                 let term = if is_number { Some(point.integer(value)) } else { None };
@@ -199,12 +206,12 @@ impl<'t> SymbolicUnit<'t> {
             }
             Some(PartClass::Array { rank: 1.. }) if !last_has_list && self.code.is_allocatable(id, target) => {
                 let mut point = self.point(before, execution, id);
-                let (old, source_dimensions) = (point.dimensions(target), point.whole_array(value));
+                let (old, source_dimensions) = (point.dimensions(target), point.whole_array_dimensions(value));
                 let shape = point.shape(value).filter(|_| !point.context().is_defined_assignment(target, value));
                 let new = match shape {
                     // Assigning a scalar does not change the shape.
                     Some(extents) if extents.is_empty() => old,
-                    Some(extents) => self.reallocated(old, source_dimensions, extents, execution),
+                    Some(extents) => self.reallocated_dimensions(old, source_dimensions, extents, execution),
                     None => old.map(|old| self.fresh_dimensions(&key, old.len(), execution.region())),
                 };
                 self.history.set_array(state, &key, new);
@@ -230,7 +237,7 @@ impl<'t> SymbolicUnit<'t> {
         let effects = &code.flow.effects;
         let calls = effects.calls.binary_search(&execution.position).is_ok();
         let scalars = effects.definitions_at(execution.position).iter().map(|definition| ArrayKey {
-            symbol: canonical(code.resolved, effects.variables.symbol(definition.variable)),
+            symbol: canonical_symbol(code.resolved, effects.variables.symbol(definition.variable)),
             components: effects.variables.components(definition.variable).to_vec(),
         });
         let arrays = code.mentioned.changed_arrays.get(&execution.position).into_iter().flatten().cloned();
@@ -239,7 +246,7 @@ impl<'t> SymbolicUnit<'t> {
             return;
         }
         let counters = self.counters_at(execution);
-        let StatementCalls { kept: unchanged_arguments, changed_shared, reshaped, objects, .. } =
+        let StatementCalls { unchanged_arguments, changed_shared, reshaped, passed_objects: objects, .. } =
             code.calls(code.flow.statements[execution.position]);
         for key in defined.chain(objects.iter().cloned()).filter(|key| !unchanged_arguments.contains(key)) {
             for alias in code.associated_with(&key) {
@@ -253,7 +260,7 @@ impl<'t> SymbolicUnit<'t> {
             if !is_assigned && !self.is_constant(key.symbol, &counters) {
                 self.history.renew_value(state, &key, renewal);
                 if calls {
-                    self.note_what_calls_read(before, state, execution, &key);
+                    self.record_call_dependence(before, state, execution, &key);
                 }
             }
         }
@@ -273,7 +280,7 @@ impl<'t> SymbolicUnit<'t> {
 
     /// Assigns fresh values to variables such as `x` in `f(x)` if the declaration of `f` is missing. `f` may be a
     /// function that defines its arguments.
-    fn define_what_unknown_may(
+    fn havoc_undeclared_arguments(
         &mut self,
         state: &mut SymbolicState,
         execution: &Execution<'_>,
@@ -282,14 +289,14 @@ impl<'t> SymbolicUnit<'t> {
     ) {
         for key in self.code.arguments_of_undeclared(id, kind) {
             if !self.is_constant(key.symbol, &self.counters_at(execution)) {
-                let renewal = self.history.renewal(execution.chain);
+                let renewal = self.history.renewal(execution.enclosing_loops);
                 self.history.renew_value(state, &key, renewal);
             }
         }
     }
 
     /// Records that a logical variable may depend on a call's arguments if that call defines the variable.
-    fn note_what_calls_read(
+    fn record_call_dependence(
         &mut self,
         before: &SymbolicState,
         state: &SymbolicState,
@@ -305,20 +312,20 @@ impl<'t> SymbolicUnit<'t> {
         let id = self.code.flow.statements[execution.position];
         let arguments = self.code.calls(id).arguments();
         let mut point = self.point(before, execution, id);
-        let reads: Vec<_> = arguments.into_iter().flat_map(|argument| point.reads(argument)).collect();
-        self.store.places.add_reads(variable, reads);
+        let reads: Vec<_> = arguments.into_iter().flat_map(|argument| point.variables_read(argument)).collect();
+        self.store.variables.add_reads(variable, reads);
     }
 
     /// Assigns fresh values to everything that the statements may change. They must have the same enclosing loops.
     /// Arrays that are assigned as a whole keep their shapes here, because `havoc_assigned` handles them.
     pub fn havoc_at(&mut self, before: &SymbolicState, state: &mut SymbolicState, statements: &[Execution<'_>]) {
         let Some(first) = statements.first() else { return };
-        let (renewal, mut applied) = (self.history.renewal(first.chain), BTreeSet::new());
+        let (renewal, mut applied) = (self.history.renewal(first.enclosing_loops), BTreeSet::new());
         for execution in statements {
             self.havoc_implicit(state, execution, &mut applied);
             let id = self.code.flow.statements[execution.position];
             self.havoc_defined(before, state, execution, &BTreeSet::new(), renewal);
-            let kind = self.code.tree.statements[id].kind.executed();
+            let kind = self.code.tree.statements[id].kind.executed_statement();
             if self.code.assigned_array(id, kind).is_none() {
                 for reference in self.code.reshaped_by(id, kind) {
                     self.havoc_shape(before, state, execution, reference);
@@ -338,18 +345,19 @@ impl<'t> SymbolicUnit<'t> {
         let id = self.code.flow.statements[execution.position];
         let symbol = reference.parts.first().and_then(|part| self.code.resolved.symbol_at(id, part.name.name));
         if let Some(symbol) = symbol {
-            let renewal = self.history.renewal(execution.chain);
-            self.history.renew_shapes(before, state, canonical(self.code.resolved, symbol), renewal);
-            self.history.forget_aliases(state, canonical(self.code.resolved, symbol));
+            let renewal = self.history.renewal(execution.enclosing_loops);
+            self.history.renew_shapes(before, state, canonical_symbol(self.code.resolved, symbol), renewal);
+            self.history.forget_aliases(state, canonical_symbol(self.code.resolved, symbol));
         }
     }
 
     /// Returns the variables of the loops around a statement.
     pub(super) fn counters_at(&self, execution: &Execution<'_>) -> SmallVec<[SymbolId; 4]> {
-        let loops = execution.chain.iter().filter_map(|&region| self.store.regions[region].of_loop);
-        let enclosing_loops =
-            loops.map(|id| &self.code.flow.loops.loops[id]).filter(|flow_loop| flow_loop.first != execution.position);
-        enclosing_loops.filter_map(|flow_loop| self.code.counted_by(flow_loop.header)).collect()
+        let loops = execution.enclosing_loops.iter().filter_map(|&region| self.store.regions[region].do_loop);
+        let enclosing_loops = loops
+            .map(|id| &self.code.flow.loops.loops[id])
+            .filter(|flow_loop| flow_loop.first_position != execution.position);
+        enclosing_loops.filter_map(|flow_loop| self.code.loop_variable(flow_loop.header)).collect()
     }
 
     /// Returns whether a statement cannot change a variable: a named constant, a dummy argument with INTENT(IN), a
@@ -357,7 +365,7 @@ impl<'t> SymbolicUnit<'t> {
     pub(super) fn is_constant(&self, symbol: SymbolId, counters: &[SymbolId]) -> bool {
         let variable = self.code.resolved.symbol(symbol);
         counters.contains(&symbol)
-            || self.entry.applied.is_fixed(symbol)
+            || self.entry_values.applied_facts.is_fixed(symbol)
             || variable.intent == Some(Intent::In)
             || matches!(variable.kind, SymbolKind::Parameter(_))
     }

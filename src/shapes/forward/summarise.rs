@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use camfort_math::symbolic::{Condition, SymbolicVariable, Term, place_term, substitute};
+use camfort_math::symbolic::{Condition, SymbolicVariable, Term, substitute, variable_term};
 use camfort_source::limits;
 use rustc_hash::FxHashMap;
 use thin_vec::ThinVec;
@@ -12,8 +12,8 @@ use super::footprint::{Footprint, LastAccess};
 use super::obligation::Obligation;
 use super::region::LoopRegionId;
 use super::state::DimensionBounds;
-use super::store::{PlaceInfo, PlaceOrigin};
-use super::summary::{Assumption, CalleeAllocation, DummySummary, ProcedureSummary, Returns, SummaryParts};
+use super::store::{VariableInfo, VariableOrigin};
+use super::summary::{Assumption, CalleeAllocation, DummySummary, ProcedureSummary, ReturnCondition, SummaryParts};
 use super::unit::SymbolicUnit;
 
 /// The maximum number of preconditions that a procedure exports to its callers.
@@ -34,40 +34,40 @@ pub struct AssumptionOptions<'o> {
 
 /// The renumbering of the symbolic variables that a procedure exports.
 #[derive(Default)]
-struct Numbering {
+struct ExportNumbering {
     numbers: FxHashMap<SymbolicVariable, SymbolicVariable>,
-    places: Vec<PlaceInfo>,
+    variables: Vec<VariableInfo>,
     /// A cache of renumbered compound conditions, so that preconditions share their common parts.
-    known: FxHashMap<Condition, Condition>,
+    condition_cache: FxHashMap<Condition, Condition>,
 }
 
-impl Numbering {
+impl ExportNumbering {
     /// Assigns exported numbers to the given variables and to the variables in their definitions.
-    fn take(&mut self, unit: &mut SymbolicUnit<'_>, variables: Vec<SymbolicVariable>) {
+    fn add_variables(&mut self, unit: &mut SymbolicUnit<'_>, variables: Vec<SymbolicVariable>) {
         let mut pending = variables;
         let mut new = Vec::new();
         while let Some(variable) = pending.pop() {
             if self.numbers.contains_key(&variable) {
                 continue;
             }
-            self.numbers.insert(variable, SymbolicVariable(self.places.len() as u32));
+            self.numbers.insert(variable, SymbolicVariable(self.variables.len() as u32));
             let definition = unit.store.definition(variable);
             if let Some(definition) = &definition {
-                definition.places(&mut pending);
+                definition.collect_variables(&mut pending);
             }
-            let info = unit.store.places.info(variable).clone();
+            let info = unit.store.variables.info(variable).clone();
             let origin = match info.origin {
-                PlaceOrigin::Element | PlaceOrigin::Opaque(_) | PlaceOrigin::Data(_) => {
-                    PlaceOrigin::Opaque(ThinVec::new())
+                VariableOrigin::Element | VariableOrigin::Opaque(_) | VariableOrigin::Data(_) => {
+                    VariableOrigin::Opaque(ThinVec::new())
                 }
-                origin @ (PlaceOrigin::Entry(_) | PlaceOrigin::Counted | PlaceOrigin::Joined) => origin,
+                origin @ (VariableOrigin::Entry(_) | VariableOrigin::Counter | VariableOrigin::Joined) => origin,
             };
-            self.places.push(PlaceInfo { region: LoopRegionId::new(0), origin, ..info });
-            new.push(self.places.len() - 1);
+            self.variables.push(VariableInfo { region: LoopRegionId::new(0), origin, ..info });
+            new.push(self.variables.len() - 1);
         }
         for index in new {
-            let definition = self.places[index].definition.take();
-            self.places[index].definition = definition.and_then(|definition| self.condition(&definition));
+            let definition = self.variables[index].definition.take();
+            self.variables[index].definition = definition.and_then(|definition| self.condition(&definition));
         }
     }
 
@@ -76,22 +76,23 @@ impl Numbering {
             Condition::All(parts) => (parts, Condition::all),
             Condition::Any(parts) => (parts, Condition::any),
             Condition::True | Condition::False | Condition::Compare(..) | Condition::Logical(..) => {
-                return condition.substitute(&|variable| self.numbers.get(&variable).map(|&number| place_term(number)));
+                return condition
+                    .substitute(&|variable| self.numbers.get(&variable).map(|&number| variable_term(number)));
             }
         };
-        if let Some(cached_condition) = self.known.get(condition) {
+        if let Some(cached_condition) = self.condition_cache.get(condition) {
             return Some(cached_condition.clone());
         }
         let result = connect(parts.iter().map(|part| self.condition(part)).collect::<Option<_>>()?);
-        self.known.insert(condition.clone(), result.clone());
+        self.condition_cache.insert(condition.clone(), result.clone());
         Some(result)
     }
 
     fn term(&mut self, unit: &mut SymbolicUnit<'_>, term: &Term) -> Option<Term> {
         let mut variables = Vec::new();
-        camfort_math::symbolic::places_of(term, &mut variables);
-        self.take(unit, variables);
-        substitute(term, &|variable| self.numbers.get(&variable).map(|&number| place_term(number)))
+        camfort_math::symbolic::collect_variables(term, &mut variables);
+        self.add_variables(unit, variables);
+        substitute(term, &|variable| self.numbers.get(&variable).map(|&number| variable_term(number)))
     }
 
     fn allocation(
@@ -130,23 +131,23 @@ impl Numbering {
         checked: &CheckedStatement,
         options: &AssumptionOptions<'_>,
     ) -> Option<Assumption> {
-        let open: Vec<&Obligation> = checked.open.iter().map(|&number| &checked.obligations[number]).collect();
+        let open: Vec<&Obligation> = checked.unproved.iter().map(|&number| &checked.obligations[number]).collect();
         let (first, other_obligations) = open.split_first()?;
-        let guard = Condition::all([checked.reached.clone(), first.guard.clone()]);
+        let guard = Condition::all([checked.path_condition.clone(), first.guard.clone()]);
         // The obligations of a statement are checked together, so all their instances are exported together.
-        let condition = Condition::all(checked.parts.iter().cloned());
+        let condition = Condition::all(checked.unproved_conditions.iter().cloned());
         // An earlier call may end the program under conditions that are not exported.
         let is_exported = matches!(checked.verdict, Verdict::Assumed)
             && !limits::exceeds!(guard.size() + condition.size(), MAX_ASSUMPTION)
             && !unit.exits.may_end_before(checked.statement)
             && open.iter().all(|obligation| obligation.tolerance.is_none());
-        let is_exact = is_exported && unit.store.is_of_entry(&guard);
+        let is_exact = is_exported && unit.store.depends_only_on_entry(&guard);
         let depends_on_data = is_exported
             && !is_exact
             && options.includes_possible
-            && unit.store.is_of_entry_and_data(&Condition::all([guard.clone(), first.condition.clone()]));
+            && unit.store.depends_only_on_entry_and_data(&Condition::all([guard.clone(), first.condition.clone()]));
         let (guard, condition) = if is_exact || depends_on_data {
-            (self.numbered(unit, &guard)?, self.numbered(unit, &condition)?)
+            (self.export_condition(unit, &guard)?, self.export_condition(unit, &condition)?)
         } else {
             (Condition::True, Condition::True)
         };
@@ -156,7 +157,7 @@ impl Numbering {
             line: tree.source.texts.locate(tree.statements[checked.statement].span).1.line,
             file: options.file.to_path_buf(),
             text: (options.text)(unit, first),
-            others: other_obligations
+            other_obligations: other_obligations
                 .iter()
                 .map(|obligation| (obligation.rule, (options.text)(unit, obligation)))
                 .collect(),
@@ -167,10 +168,10 @@ impl Numbering {
         })
     }
 
-    fn numbered(&mut self, unit: &mut SymbolicUnit<'_>, condition: &Condition) -> Option<Condition> {
+    fn export_condition(&mut self, unit: &mut SymbolicUnit<'_>, condition: &Condition) -> Option<Condition> {
         let mut variables = Vec::new();
-        condition.places(&mut variables);
-        self.take(unit, variables);
+        condition.collect_variables(&mut variables);
+        self.add_variables(unit, variables);
         self.condition(condition)
     }
 }
@@ -182,7 +183,7 @@ pub fn summarise(
     checked: &[CheckedStatement],
     options: &AssumptionOptions<'_>,
 ) -> ProcedureSummary {
-    let mut numbering = Numbering::default();
+    let mut numbering = ExportNumbering::default();
     let dummies = std::mem::take(&mut parts.dummies)
         .into_iter()
         .map(|dummy| {
@@ -198,33 +199,39 @@ pub fn summarise(
                 numbered.collect::<Option<Vec<_>>>()
             });
             let numbered = |LastAccess { position, guard }: &LastAccess| {
-                Some(LastAccess { position: numbering.term(unit, position)?, guard: numbering.numbered(unit, guard)? })
+                Some(LastAccess {
+                    position: numbering.term(unit, position)?,
+                    guard: numbering.export_condition(unit, guard)?,
+                })
             };
-            let ends = dummy.footprint.ends.iter().filter_map(numbered).collect();
-            DummySummary { dimensions, footprint: Footprint { ends }, ..dummy }
+            let ends = dummy.footprint.last_accesses.iter().filter_map(numbered).collect();
+            DummySummary { dimensions, footprint: Footprint { last_accesses: ends }, ..dummy }
         })
         .collect();
-    let result =
-        parts.result.take().and_then(|extents| extents.iter().map(|extent| numbering.term(unit, extent)).collect());
-    let returns = unit.returns();
-    let condition = numbering.numbered(unit, &returns.condition);
+    let result = parts
+        .result_extents
+        .take()
+        .and_then(|extents| extents.iter().map(|extent| numbering.term(unit, extent)).collect());
+    let returns = unit.return_condition();
+    let condition = numbering.export_condition(unit, &returns.condition);
     let is_exact = returns.is_exact && condition.is_some();
-    let returns = Returns { condition: condition.unwrap_or(Condition::True), is_exact };
+    let returns = ReturnCondition { condition: condition.unwrap_or(Condition::True), is_exact };
 
     let assumptions = numbering.assumptions(unit, checked, options);
     // A proviso that cannot be expressed is not known to hold at any call.
     let provisos = checked.iter().filter_map(|statement| statement.proviso.as_ref());
-    let provisos = provisos.map(|proviso| numbering.numbered(unit, proviso).unwrap_or(Condition::False)).collect();
+    let provisos =
+        provisos.map(|proviso| numbering.export_condition(unit, proviso).unwrap_or(Condition::False)).collect();
     let allocations =
         unit.allocations().into_iter().filter_map(|allocation| numbering.allocation(unit, allocation)).collect();
-    let variables = numbering.places;
-    let parts = SummaryParts { dummies, result, ..parts };
+    let variables = numbering.variables;
+    let parts = SummaryParts { dummies, result_extents: result, ..parts };
     ProcedureSummary {
         returns,
         allocations,
         assumptions,
         provisos,
-        places: variables,
-        ..ProcedureSummary::expected(parts)
+        variables,
+        ..ProcedureSummary::from_interface(parts)
     }
 }

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use camfort_diagnostics::Rule;
-use camfort_math::symbolic::{Condition, SymbolicVariable, Term, any_place};
+use camfort_math::symbolic::{Condition, SymbolicVariable, Term, any_variable};
 use camfort_project::program::CallChanges;
 use camfort_project::program::calls::CallSite;
 use camfort_semantics::names::SymbolType;
@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use super::footprint::Footprint;
 use super::state::DimensionBounds;
-use super::store::{EntryVariable, PlaceInfo, PlaceOrigin};
+use super::store::{EntryVariable, VariableInfo, VariableOrigin};
 
 /// The summary of a procedure, as its callers use it.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -33,9 +33,9 @@ pub struct ProcedureSummary {
     /// Whether the procedure has a STOP, or calls a procedure that has one.
     pub has_stop: bool,
     /// The condition under which the procedure returns.
-    pub returns: Returns,
+    pub returns: ReturnCondition,
     /// The extents of the function result, if they are known; empty for a scalar.
-    pub result: Option<Vec<Term>>,
+    pub result_extents: Option<Vec<Term>>,
     /// The caller-visible arrays that the procedure leaves allocated.
     pub allocations: Vec<CalleeAllocation>,
     /// The procedure's preconditions.
@@ -44,7 +44,7 @@ pub struct ProcedureSummary {
     /// condition on the arguments that makes a finding harmless.
     pub provisos: Vec<Condition>,
     /// The descriptions of the symbolic variables that this summary uses, indexed by variable number.
-    pub places: Vec<PlaceInfo>,
+    pub variables: Vec<VariableInfo>,
 }
 
 /// A caller-visible array that a procedure leaves allocated with the same bounds on every path.
@@ -60,7 +60,7 @@ pub struct CalleeAllocation {
 
 /// The condition under which a procedure returns, in terms of its entry values.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Returns {
+pub struct ReturnCondition {
     /// A necessary condition for returning.
     pub condition: Condition,
     /// Whether the condition is also sufficient.
@@ -69,23 +69,23 @@ pub struct Returns {
 
 impl ProcedureSummary {
     /// Returns the position of the dummy argument for each argument of a call of this procedure.
-    pub fn positions(&self, site: &CallSite<'_>) -> Vec<Option<usize>> {
+    pub fn dummy_positions(&self, site: &CallSite<'_>) -> Vec<Option<usize>> {
         site.associate(self.dummies.iter().map(|dummy| dummy.name.as_str()))
     }
 
     /// Returns whether the dummy argument at a position occurs in an upper bound of a dummy array.
-    pub fn has_size(&self, position: usize) -> bool {
+    pub fn is_size_argument(&self, position: usize) -> bool {
         let mut is_dummy = |variable: SymbolicVariable| {
-            let origin = self.places.get(variable.0 as usize).map(|info| &info.origin);
-            matches!(origin, Some(PlaceOrigin::Entry(entry)) if entry.root == EntryVariable::Dummy(position))
+            let origin = self.variables.get(variable.0 as usize).map(|info| &info.origin);
+            matches!(origin, Some(VariableOrigin::Entry(entry)) if entry.root == EntryVariable::Dummy(position))
         };
         let dimensions = self.dummies.iter().flat_map(|dummy| dummy.dimensions.iter().flatten());
-        dimensions.filter_map(|dimension| dimension.upper.as_ref()).any(|upper| any_place(upper, &mut is_dummy))
+        dimensions.filter_map(|dimension| dimension.upper.as_ref()).any(|upper| any_variable(upper, &mut is_dummy))
     }
 
     /// Creates a summary from the interface alone. The procedure is assumed to have no preconditions and to return.
-    pub fn expected(parts: SummaryParts) -> Self {
-        let SummaryParts { name, file, dummies, result, shared_changes, may_stop, has_stop } = parts;
+    pub fn from_interface(parts: SummaryParts) -> Self {
+        let SummaryParts { name, file, dummies, result_extents: result, shared_changes, may_stop, has_stop } = parts;
         ProcedureSummary {
             name,
             file,
@@ -93,12 +93,12 @@ impl ProcedureSummary {
             shared_changes,
             may_stop,
             has_stop,
-            returns: Returns { condition: Condition::True, is_exact: false },
-            result,
+            returns: ReturnCondition { condition: Condition::True, is_exact: false },
+            result_extents: result,
             allocations: Vec::new(),
             assumptions: Vec::new(),
             provisos: Vec::new(),
-            places: Vec::new(),
+            variables: Vec::new(),
         }
     }
 }
@@ -113,7 +113,7 @@ pub struct SummaryParts {
     /// The procedure's dummy arguments. Their bounds are expressed in the procedure's own symbolic variables.
     pub dummies: Vec<DummySummary>,
     /// The extents of the procedure's result.
-    pub result: Option<Vec<Term>>,
+    pub result_extents: Option<Vec<Term>>,
     /// The non-local variables that the procedure may change.
     pub shared_changes: SharedChanges,
     /// Whether the procedure may end the program.
@@ -126,13 +126,13 @@ pub struct SummaryParts {
 #[derive(Clone, Default, Debug, Serialize, Deserialize)]
 pub struct SharedChanges {
     /// Whether every non-local variable may change.
-    any: bool,
+    includes_all: bool,
     /// Whether variables in COMMON blocks may change, under any name.
-    in_common: bool,
+    includes_common: bool,
     /// Whether variables of the host may change.
-    pub of_host: bool,
+    pub includes_host: bool,
     /// The module variables, named as in [`EntryVariable::Global`].
-    of_modules: BTreeSet<Arc<str>>,
+    module_variables: BTreeSet<Arc<str>>,
 }
 
 /// The maximum number of changed module variables that are listed individually.
@@ -140,52 +140,52 @@ const MAX_SHARED: usize = 512;
 
 impl SharedChanges {
     /// Returns the changes of an unknown procedure.
-    pub fn any() -> Self {
-        SharedChanges { any: true, ..SharedChanges::default() }
+    pub fn everything() -> Self {
+        SharedChanges { includes_all: true, ..SharedChanges::default() }
     }
 
     /// Adds a variable.
     pub fn add(&mut self, root: EntryVariable, is_in_common: bool) {
         match root {
-            _ if is_in_common => self.in_common = true,
+            _ if is_in_common => self.includes_common = true,
             EntryVariable::Global(name) => {
-                self.of_modules.insert(name.into());
+                self.module_variables.insert(name.into());
             }
-            EntryVariable::Dummy(_) | EntryVariable::Local => self.any = true,
+            EntryVariable::Dummy(_) | EntryVariable::Local => self.includes_all = true,
         }
         self.limit();
     }
 
     /// Adds the changes of another procedure.
     pub fn add_all(&mut self, changes: &SharedChanges) {
-        self.any |= changes.any;
-        self.of_host |= changes.of_host;
-        self.in_common |= changes.in_common;
-        if !self.any {
-            self.of_modules.extend(changes.of_modules.iter().cloned());
+        self.includes_all |= changes.includes_all;
+        self.includes_host |= changes.includes_host;
+        self.includes_common |= changes.includes_common;
+        if !self.includes_all {
+            self.module_variables.extend(changes.module_variables.iter().cloned());
         }
         self.limit();
     }
 
     fn limit(&mut self) {
-        self.any |= limits::exceeds!(self.of_modules.len(), MAX_SHARED);
-        if self.any {
-            self.of_modules.clear();
+        self.includes_all |= limits::exceeds!(self.module_variables.len(), MAX_SHARED);
+        if self.includes_all {
+            self.module_variables.clear();
         }
     }
 
     /// Returns whether no variable may change.
     pub fn is_empty(&self) -> bool {
-        !self.any && !self.of_host && !self.in_common && self.of_modules.is_empty()
+        !self.includes_all && !self.includes_host && !self.includes_common && self.module_variables.is_empty()
     }
 
     /// Returns whether a variable may change. `root` is the variable's program-wide identity.
-    pub fn has(&self, is_in_common: bool, root: &EntryVariable) -> bool {
-        if self.any || is_in_common {
-            return self.any || self.in_common;
+    pub fn may_change(&self, is_in_common: bool, root: &EntryVariable) -> bool {
+        if self.includes_all || is_in_common {
+            return self.includes_all || self.includes_common;
         }
         match root {
-            EntryVariable::Global(name) => self.of_modules.contains(name.as_str()),
+            EntryVariable::Global(name) => self.module_variables.contains(name.as_str()),
             // Its name in other units is unknown.
             EntryVariable::Dummy(_) | EntryVariable::Local => !self.is_empty(),
         }
@@ -205,7 +205,7 @@ pub struct DummySummary {
     /// The dummy argument's type, if it is known. Types whose ids are local to one file are omitted.
     pub type_: Option<SymbolType>,
     /// Whether the dummy argument is an array with an explicit shape (or assumed size).
-    pub is_explicit: bool,
+    pub has_explicit_shape: bool,
     /// The dummy argument's dimensions, if it is an array whose shape is known.
     pub dimensions: Option<Vec<DimensionBounds>>,
     /// The part of the array that the procedure is known to access, for a dummy array of explicit shape or assumed
@@ -216,7 +216,7 @@ pub struct DummySummary {
 impl DummySummary {
     /// Returns the length of the dummy argument if it is a scalar string of constant length.
     pub fn string_length(&self) -> Option<i64> {
-        self.type_.filter(|type_| type_.is_character() && !self.is_explicit && self.dimensions.is_none())?.length
+        self.type_.filter(|type_| type_.is_character() && !self.has_explicit_shape && self.dimensions.is_none())?.length
     }
 }
 
@@ -232,7 +232,7 @@ pub struct Assumption {
     /// The text of the precondition, using the procedure's own variable names.
     pub text: String,
     /// The statement's other obligations that do not always hold, with their rules.
-    pub others: Vec<(&'static Rule, String)>,
+    pub other_obligations: Vec<(&'static Rule, String)>,
     /// The path condition of the statement. It is meaningful only if `is_exact` or `depends_on_data` is set.
     pub guard: Condition,
     /// The condition that must hold under the guard.
@@ -247,11 +247,11 @@ pub struct Assumption {
 impl Assumption {
     /// Formats all obligations of the statement, any one of which may be the violated one.
     pub fn all_texts(&self) -> String {
-        let other_texts = self.others.iter().map(|(_, text)| text.as_str());
+        let other_texts = self.other_obligations.iter().map(|(_, text)| text.as_str());
         let mut texts: Vec<&str> = std::iter::once(self.text.as_str()).chain(other_texts).collect();
         texts.dedup();
-        let left = texts.len().saturating_sub(MAX_TEXTS);
-        texts.truncate(MAX_TEXTS);
+        let left = texts.len().saturating_sub(MAX_QUOTED_OBLIGATIONS);
+        texts.truncate(MAX_QUOTED_OBLIGATIONS);
         let suffix = if left > 0 { format!(" and {left} more") } else { String::new() };
         let mut text = texts.join(" and ");
         if limits::exceeds!(text.len(), MAX_QUOTED_LENGTH) {
@@ -262,7 +262,7 @@ impl Assumption {
 }
 
 /// The maximum number of obligations of one statement that are quoted at a call.
-const MAX_TEXTS: usize = 3;
+const MAX_QUOTED_OBLIGATIONS: usize = 3;
 
 /// The maximum length in bytes of the obligations that are quoted at a call. They may quote those of further callees,
 /// so the length could otherwise multiply with each level of calls.
@@ -284,5 +284,5 @@ pub trait Callees {
 
     /// Records which provisos of the callee hold at a call. A proviso is a condition on the arguments that makes a
     /// finding in the callee harmless.
-    fn note_call(&self, site: &CallSite<'_>, proviso_results: &[bool]);
+    fn record_provisos(&self, site: &CallSite<'_>, proviso_results: &[bool]);
 }

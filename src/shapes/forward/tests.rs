@@ -30,7 +30,10 @@ impl ObligationSource for PrintedConditions {
                 guard: Condition::True,
                 condition: point.condition(item),
                 regions: Vec::new(),
-                subject: Subject::Sizes { there: Amount::new("", constant(0)), needed: Amount::new("", constant(0)) },
+                subject: Subject::Sizes {
+                    available: Amount::new("", constant(0)),
+                    required: Amount::new("", constant(0)),
+                },
                 tolerance: None,
             }));
         }
@@ -41,7 +44,7 @@ impl ObligationSource for PrintedConditions {
         None
     }
 
-    fn storage(&self, _: &mut Point<'_, '_>, _: &Expression) -> Option<Term> {
+    fn passed_element_count(&self, _: &mut Point<'_, '_>, _: &Expression) -> Option<Term> {
         None
     }
 }
@@ -65,7 +68,7 @@ impl Callees for NoCallees {
         true
     }
 
-    fn note_call(&self, _: &CallSite<'_>, _: &[bool]) {}
+    fn record_provisos(&self, _: &CallSite<'_>, _: &[bool]) {}
 }
 
 struct VerdictNames(Vec<&'static str>);
@@ -90,7 +93,7 @@ fn verdicts(body: &str) -> String {
     let text = format!("subroutine s(n, m, x)\nreal x(n)\n{}\nend\n", body.replace('?', "print *,"));
     let project = Project::new(&[], Vec::new(), SourceOptions::default());
     let view = project.view(Path::new("s.f90"), text);
-    assert_eq!(view.not_understood(), []);
+    assert_eq!(view.unparsed_statements(), []);
     let (tree, resolved) = (view.tree(), view.names());
     let (procedures, unit) = (FileProcedures::new(tree, resolved), tree.executable_units()[0]);
     let flow = unit_flow(tree, resolved, unit, procedures.statements(unit).to_vec(), procedures.effects(unit));
@@ -100,8 +103,8 @@ fn verdicts(body: &str) -> String {
         tree,
         resolved,
         flow: &flow,
-        declared: &declared,
-        initial: &initial,
+        declared_arrays: &declared,
+        initial_values: &initial,
         callees: &NoCallees,
         dummies: Vec::new(),
         changed_by_internal: &changed_by_internal,

@@ -16,7 +16,9 @@ impl Point<'_, '_> {
     fn category(&self, expression: &Expression) -> Option<TypeCategory> {
         let context = self.context();
         let reference_type = |reference: &Reference| match reference.as_name() {
-            Some(name) if self.bound.iter().any(|(bound, _)| *bound == name.name) => Some(ExpressionType::INTEGER),
+            Some(name) if self.bound_names.iter().any(|(bound, _)| *bound == name.name) => {
+                Some(ExpressionType::INTEGER)
+            }
             _ => context.apparent_type(reference),
         };
         Some(context.type_assuming(expression, &reference_type)?.category)
@@ -24,7 +26,7 @@ impl Point<'_, '_> {
 
     /// Returns whether a logical expression tests data that is unrelated to array sizes: it compares characters or
     /// reals, or tests allocation or association.
-    pub(super) fn is_of_data(&self, expression: &Expression) -> bool {
+    pub(super) fn is_data_test(&self, expression: &Expression) -> bool {
         if let ExpressionKind::Reference(reference) = &expression.kind {
             let function = self.context().intrinsic(reference).map(|(function, _)| function.name);
             return matches!(function, Some("allocated" | "associated" | "lge" | "lgt" | "lle" | "llt"));

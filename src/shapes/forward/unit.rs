@@ -9,7 +9,7 @@ use camfort_syntax::{Reference, StatementId};
 use rustc_hash::FxHashMap;
 
 use super::code::UnitCode;
-use super::entry::{EntryValues, ProgramFacts, StatedInUnit};
+use super::entry::{EntryValues, ProgramFacts, StatedFactStatus};
 use super::exits::UnitExits;
 use super::obligation::{NamedArray, ObligationSource};
 use super::region::LoopRegions;
@@ -21,7 +21,7 @@ pub struct SymbolicUnit<'t> {
     /// The statements, variables and calls.
     pub code: &'t UnitCode<'t>,
     /// The analysis that generates the obligations.
-    pub source: &'t dyn ObligationSource,
+    pub obligation_source: &'t dyn ObligationSource,
     /// The symbolic variables.
     pub store: ValueStore,
     /// The solver for conditions.
@@ -29,13 +29,13 @@ pub struct SymbolicUnit<'t> {
     /// The obligations of earlier statements.
     pub(super) facts: Facts,
     pub(super) history: StateHistory<'t>,
-    pub(super) entry: EntryValues<'t>,
+    pub(super) entry_values: EntryValues<'t>,
     /// The dimensions on entry of the arrays that have been evaluated so far.
     pub(super) entry_arrays: FxHashMap<ArrayKey, Option<Dimensions>>,
     /// The result of [`Self::shaped_dummies()`], once it has been requested.
     pub(super) shaped_dummies: Option<Rc<[NamedArray]>>,
     pub(super) exits: UnitExits,
-    pub(super) stated: StatedInUnit<'t>,
+    pub(super) stated_facts: StatedFactStatus<'t>,
     /// The number of shapes that have been requested since the outermost request began, or 0 outside a request.
     pub(super) shape_requests: u32,
 }
@@ -51,16 +51,16 @@ impl<'t> SymbolicUnit<'t> {
     ) -> Self {
         SymbolicUnit {
             code,
-            source,
+            obligation_source: source,
             store: ValueStore::new(regions, code.stopping_calls.clone()),
             solver,
             facts: Facts::default(),
             history: StateHistory::new(code),
-            entry: EntryValues::new(code, program),
+            entry_values: EntryValues::new(code, program),
             entry_arrays: FxHashMap::default(),
             shaped_dummies: None,
             exits: UnitExits::default(),
-            stated: StatedInUnit::default(),
+            stated_facts: StatedFactStatus::default(),
             shape_requests: 0,
         }
     }
@@ -68,7 +68,7 @@ impl<'t> SymbolicUnit<'t> {
     /// Returns the value of a scalar in a state, or `None` if the scalar may change under another name, as a pointer
     /// target may.
     pub fn value(&mut self, state: &SymbolicState, key: &ArrayKey) -> Option<Term> {
-        if !self.code.has_own_values(key.symbol) {
+        if !self.code.is_unaliased(key.symbol) {
             return None;
         }
         if let Some(value) = self.changed_value(state, key) {
@@ -83,34 +83,40 @@ impl<'t> SymbolicUnit<'t> {
         {
             return None;
         }
-        self.entry.value(&mut self.store.places, key)
+        self.entry_values.value(&mut self.store.variables, key)
     }
 
     /// Returns the symbolic variable for an entry value.
-    pub fn entry_place(&mut self, key: &ArrayKey, aspect: Aspect) -> SymbolicVariable {
-        self.entry.place(&mut self.store.places, key, aspect)
+    pub fn entry_variable(&mut self, key: &ArrayKey, aspect: Aspect) -> SymbolicVariable {
+        self.entry_values.variable(&mut self.store.variables, key, aspect)
     }
 
     /// Returns the value of a reference to a scalar named constant.
     pub(super) fn named_constant(&mut self, statement: StatementId, reference: &Reference) -> Option<Term> {
-        self.entry.named_constant(&mut self.store.places, statement, reference)
+        self.entry_values.named_constant(&mut self.store.variables, statement, reference)
     }
 
     /// Returns whether a symbolic variable is a named constant of unknown value.
     pub fn is_named_constant(&self, variable: SymbolicVariable) -> bool {
-        self.entry.is_named_constant(variable)
+        self.entry_values.is_named_constant(variable)
     }
 
     /// Returns one sentence for each whole-program fact on which the given conditions and arrays depend.
     pub fn fact_sources(&mut self, conditions: &[Condition], arrays: &[&str]) -> Vec<String> {
-        self.entry.applied.sources(&mut self.store, conditions, arrays)
+        self.entry_values.applied_facts.sources(&mut self.store, conditions, arrays)
     }
 
     /// Returns the value, an extent or a lower bound (as `aspect` selects) of the variable with this program-wide name,
     /// if it is known in this unit.
-    pub fn global(&mut self, state: &SymbolicState, name: &str, components: &[String], aspect: Aspect) -> Option<Term> {
+    pub fn global_value(
+        &mut self,
+        state: &SymbolicState,
+        name: &str,
+        components: &[String],
+        aspect: Aspect,
+    ) -> Option<Term> {
         if aspect == Aspect::Value
-            && let Some(value) = self.entry.fixed_value(&mut self.store.places, name)
+            && let Some(value) = self.entry_values.fixed_value(&mut self.store.variables, name)
         {
             return Some(value);
         }
@@ -122,7 +128,7 @@ impl<'t> SymbolicUnit<'t> {
             Aspect::Value => self.value(state, &key),
             Aspect::Present | Aspect::Storage => None,
             Aspect::Extent(dimension) => self.known_dimensions(state, &key)?.get(dimension)?.extent.clone(),
-            Aspect::Lower(dimension) => Some(self.known_dimensions(state, &key)?.get(dimension)?.lower.clone()),
+            Aspect::LowerBound(dimension) => Some(self.known_dimensions(state, &key)?.get(dimension)?.lower.clone()),
         }
     }
 }

@@ -7,7 +7,7 @@
 
 use std::collections::BTreeSet;
 
-use camfort_math::symbolic::{Condition, constant, places_of};
+use camfort_math::symbolic::{Condition, collect_variables, constant};
 use camfort_semantics::flow::{BlockId, FlowPosition};
 use camfort_semantics::values::ArrayKey;
 use camfort_source::limits;
@@ -15,10 +15,10 @@ use camfort_syntax::{DoControl, Expression, StatementId, StatementKind};
 use rustc_hash::FxHashMap;
 
 use super::point::Point;
-use super::region::{LoopRegion, LoopRegionId, chain};
+use super::region::{LoopRegion, LoopRegionId, enclosing_regions};
 use super::state::{SymbolicState, from_extent};
 use super::step::Execution;
-use super::store::{PlaceInfo, PlaceOrigin, truths};
+use super::store::{VariableInfo, VariableOrigin, boolean_variables};
 use super::unit::SymbolicUnit;
 
 /// An edge into a block.
@@ -77,8 +77,15 @@ impl<'t> SymbolicUnit<'t> {
         enclosing_loops: &[LoopRegionId],
         path_condition: &Condition,
     ) -> Point<'p, 't> {
-        let bound = enclosing_loops.iter().flat_map(|&region| self.store.regions[region].names.clone()).collect();
-        Point { unit: self, state, statement, chain: enclosing_loops.to_vec(), reached: path_condition.clone(), bound }
+        let bound = enclosing_loops.iter().flat_map(|&region| self.store.regions[region].index_names.clone()).collect();
+        Point {
+            unit: self,
+            state,
+            statement,
+            enclosing_loops: enclosing_loops.to_vec(),
+            path_condition: path_condition.clone(),
+            bound_names: bound,
+        }
     }
 }
 
@@ -93,13 +100,13 @@ impl BlockWalk<'_, '_> {
     /// Executes a block, if some path reaches it.
     fn execute(&mut self, block: BlockId, visitor: &mut dyn PointVisitor) {
         let Some(edges) = self.pending.remove(&block) else { return };
-        let (mut path_condition, mut state) = self.enter(block, edges);
+        let (mut path_condition, mut state) = self.enter_block(block, edges);
         if path_condition == Condition::False {
             return;
         }
         let code = self.unit.code;
         let (first, last) = (code.flow.control.blocks[block].first, code.flow.control.blocks[block].last);
-        let enclosing_loops = chain(&self.unit.store.regions, first);
+        let enclosing_loops = enclosing_regions(&self.unit.store.regions, first);
         self.begin_regions(first, &enclosing_loops, &mut state, &path_condition);
         for position in (first.raw()..=last.raw()).map(FlowPosition::from_raw) {
             let (id, unit) = (code.flow.statements[position], &mut *self.unit);
@@ -109,7 +116,7 @@ impl BlockWalk<'_, '_> {
             let outer = &enclosing_loops[..enclosing_loops.len() - usize::from(is_header)];
             unit.havoc_implicit(
                 &mut state,
-                &Execution { position, chain: outer, reached: &path_condition },
+                &Execution { position, enclosing_loops: outer, path_condition: &path_condition },
                 &mut BTreeSet::new(),
             );
             if code.is_inert(position) {
@@ -119,7 +126,7 @@ impl BlockWalk<'_, '_> {
                 unit.havoc_at(
                     &state.clone(),
                     &mut state,
-                    &[Execution { position, chain: outer, reached: &path_condition }],
+                    &[Execution { position, enclosing_loops: outer, path_condition: &path_condition }],
                 );
             }
             visitor.statement(&mut unit.point_at(&state, id, outer, &path_condition));
@@ -128,14 +135,14 @@ impl BlockWalk<'_, '_> {
                 return self.leave_header(block, &enclosing_loops, &state, &path_condition);
             }
             let before = state.clone();
-            unit.step(&mut state, &Execution { position, chain: outer, reached: &path_condition });
-            path_condition = unit.after_calls(&before, position, path_condition, outer);
-            path_condition = unit.after_end(&before, id, path_condition, outer);
+            unit.step(&mut state, &Execution { position, enclosing_loops: outer, path_condition: &path_condition });
+            path_condition = unit.condition_after_calls(&before, position, path_condition, outer);
+            path_condition = unit.condition_after_possible_end(&before, id, path_condition, outer);
             if limits::exceeds!(path_condition.size(), MAX_PARTS_IN_BLOCK) {
                 path_condition = unit.store.named_if_long(path_condition, outer.last().copied().unwrap_or_default());
             }
         }
-        self.unit.note_last(block, &path_condition, &state);
+        self.unit.record_final_exit(block, &path_condition, &state);
         self.leave_block(block, &enclosing_loops, state, &path_condition);
     }
 
@@ -149,17 +156,17 @@ impl BlockWalk<'_, '_> {
     ) {
         for (depth, &region) in enclosing_loops.iter().enumerate() {
             let loop_region = &mut self.unit.store.regions[region];
-            if loop_region.first != first || loop_region.entered.is_some() {
+            if loop_region.first != first || loop_region.entry_condition.is_some() {
                 continue;
             }
-            loop_region.entered = Some(path_condition.clone());
+            loop_region.entry_condition = Some(path_condition.clone());
             let loop_chain = &enclosing_loops[..=depth];
             if self.unit.is_counted(region) || self.is_skipped(region, loop_chain, state) {
                 continue;
             }
             let before = state.clone();
             for target in self.unit.store.regions[region].reentries.clone() {
-                let edge = self.way_back(&before, path_condition, region, loop_chain);
+                let edge = self.backward_jump_edge(&before, path_condition, region, loop_chain);
                 self.pending.entry(target).or_default().push(edge);
             }
             self.unit.begin_region(state, region, loop_chain);
@@ -170,7 +177,7 @@ impl BlockWalk<'_, '_> {
     /// Returns whether a region is a DO WHILE loop whose condition is false on entry, so that the loop changes nothing.
     fn is_skipped(&mut self, region: LoopRegionId, enclosing_loops: &[LoopRegionId], state: &SymbolicState) -> bool {
         let (code, loop_region) = (self.unit.code, &self.unit.store.regions[region]);
-        let Some(header) = loop_region.of_loop.map(|id| code.flow.loops.loops[id].header) else { return false };
+        let Some(header) = loop_region.do_loop.map(|id| code.flow.loops.loops[id].header) else { return false };
         let StatementKind::Do { control: DoControl::While(test), .. } = &code.tree.statements[header].kind else {
             return false;
         };
@@ -197,7 +204,7 @@ impl BlockWalk<'_, '_> {
         let region = &self.unit.store.regions[region];
         for target in flow.control.successors(block) {
             let first = flow.control.blocks[target].first;
-            let is_inside = region.first < first && first <= region.end;
+            let is_inside = region.first < first && first <= region.last;
             let (condition, state) = if is_inside { entry.inside.clone() } else { entry.after.clone() };
             if target > block && condition != Condition::False {
                 self.pending.entry(target).or_default().push(IncomingEdge { source: Some(block), condition, state });
@@ -206,15 +213,16 @@ impl BlockWalk<'_, '_> {
     }
 
     /// Returns the path condition and the state at the start of a block.
-    fn enter(&mut self, block: BlockId, edges: Vec<IncomingEdge>) -> (Condition, SymbolicState) {
-        let enclosing_loops = chain(&self.unit.store.regions, self.unit.code.flow.control.blocks[block].first);
+    fn enter_block(&mut self, block: BlockId, edges: Vec<IncomingEdge>) -> (Condition, SymbolicState) {
+        let enclosing_loops =
+            enclosing_regions(&self.unit.store.regions, self.unit.code.flow.control.blocks[block].first);
         let innermost = enclosing_loops.last().copied().unwrap_or_default();
         let joined_in = if self.unit.store.regions[innermost].first == self.unit.code.flow.control.blocks[block].first {
             self.unit.store.regions[innermost].parent.unwrap_or_default()
         } else {
             innermost
         };
-        let path_condition = self.reached(block, &edges);
+        let path_condition = self.path_condition(block, &edges);
         let path_condition = self.unit.store.named_if_long(path_condition, joined_in);
         let pairs: Vec<(Condition, SymbolicState)> =
             edges.into_iter().map(|edge| (edge.condition, edge.state)).collect();
@@ -224,22 +232,22 @@ impl BlockWalk<'_, '_> {
 
     /// Returns the disjunction of the conditions of a block's incoming edges. If these edges include all exits of a
     /// loop, the loop's entry condition replaces their conditions.
-    fn reached(&self, block: BlockId, edges: &[IncomingEdge]) -> Condition {
+    fn path_condition(&self, block: BlockId, edges: &[IncomingEdge]) -> Condition {
         let blocks = &self.unit.code.flow.control.blocks;
         let mut conditions: Vec<Option<Condition>> = edges.iter().map(|edge| Some(edge.condition.clone())).collect();
         let mut entry_conditions = Vec::new();
         for region in self.unit.store.regions.iter().skip(1) {
-            let Some(entered) = &region.entered else { continue };
+            let Some(entered) = &region.entry_condition else { continue };
             let is_inside = |edge: &IncomingEdge| {
                 edge.source.is_some_and(|source| {
                     let first = blocks[source].first;
-                    region.first <= first && first <= region.end
+                    region.first <= first && first <= region.last
                 })
             };
             let leads_here_only = !region.exits.leaves_unit && region.exits.targets.iter().all(|&exit| exit == block);
-            let is_outside = !(region.first <= blocks[block].first && blocks[block].first <= region.end);
+            let is_outside = !(region.first <= blocks[block].first && blocks[block].first <= region.last);
             let all_paths =
-                region.exits.is_left_early() && leads_here_only && is_outside && self.ends_here(region, block);
+                region.exits.is_left_early() && leads_here_only && is_outside && self.is_normal_exit(region, block);
             if all_paths && edges.iter().any(is_inside) {
                 let mut has_replaced = false;
                 for (edge, condition) in edges.iter().zip(&mut conditions) {
@@ -257,18 +265,18 @@ impl BlockWalk<'_, '_> {
 
     /// Returns whether control reaches `block` when a loop completes normally. Also returns `true` if the loop cannot
     /// complete normally.
-    fn ends_here(&self, region: &LoopRegion, block: BlockId) -> bool {
+    fn is_normal_exit(&self, region: &LoopRegion, block: BlockId) -> bool {
         let header = self.unit.code.flow.control.block_of[region.first];
         let leaves = |target: BlockId| {
             let first = self.unit.code.flow.control.blocks[target].first;
-            !(region.first <= first && first <= region.end)
+            !(region.first <= first && first <= region.last)
         };
         self.unit.code.flow.control.successors(header).filter(|&target| leaves(target)).all(|target| target == block)
     }
 
     /// Models a backward jump into the middle of a loop. The jump's condition and the values that the loop changes are
     /// unknown.
-    fn way_back(
+    fn backward_jump_edge(
         &mut self,
         before: &SymbolicState,
         entered: &Condition,
@@ -280,15 +288,16 @@ impl BlockWalk<'_, '_> {
         // The condition may depend on any variable.
         let mut reads = Vec::new();
         for key in &self.unit.code.mentioned.keys {
-            self.unit.value(&state, key).iter().for_each(|value| places_of(value, &mut reads));
+            self.unit.value(&state, key).iter().for_each(|value| collect_variables(value, &mut reads));
         }
-        let info = PlaceInfo {
+        let info = VariableInfo {
             text: "a jump back".into(),
             region,
-            origin: PlaceOrigin::Opaque(reads.into()),
+            origin: VariableOrigin::Opaque(reads.into()),
             definition: None,
         };
-        let condition = Condition::all([entered.clone(), Condition::Logical(self.unit.store.places.add(info), true)]);
+        let condition =
+            Condition::all([entered.clone(), Condition::Logical(self.unit.store.variables.add(info), true)]);
         IncomingEdge { source: None, condition, state }
     }
 
@@ -311,11 +320,11 @@ impl BlockWalk<'_, '_> {
         {
             while_edges(&mut point, condition)
         } else {
-            SymbolicUnit::branches(&mut point, last, &targets)
+            SymbolicUnit::edge_conditions(&mut point, last, &targets)
         };
         for (target, condition) in targets.into_iter().zip(conditions) {
             let condition = Condition::all([path_condition.clone(), condition]);
-            self.note_early_exit(enclosing_loops, target, &condition);
+            self.record_early_exit(enclosing_loops, target, &condition);
             if target > block && condition != Condition::False {
                 self.pending.entry(target).or_default().push(IncomingEdge {
                     source: Some(block),
@@ -327,14 +336,14 @@ impl BlockWalk<'_, '_> {
     }
 
     /// Records that a loop's normal completion depends on the condition of an early exit.
-    fn note_early_exit(&mut self, enclosing_loops: &[LoopRegionId], target: BlockId, condition: &Condition) {
+    fn record_early_exit(&mut self, enclosing_loops: &[LoopRegionId], target: BlockId, condition: &Condition) {
         let to = self.unit.code.flow.control.blocks[target].first;
         for &region in enclosing_loops {
             let loop_region = &self.unit.store.regions[region];
-            if (to < loop_region.first || to > loop_region.end)
+            if (to < loop_region.first || to > loop_region.last)
                 && let Some(variable) = loop_region.ends_normally
             {
-                self.unit.store.places.add_dependence(variable, condition);
+                self.unit.store.variables.add_dependence(variable, condition);
             }
         }
     }
@@ -346,13 +355,13 @@ impl BlockWalk<'_, '_> {
 /// because it would only make the later statements look conditional.
 fn while_edges(point: &mut Point<'_, '_>, test: &Expression) -> Vec<Condition> {
     // The values of variables are created when they are read, and must not count as new.
-    point.reads(test);
-    let first_new = point.unit.store.places.next_variable();
+    point.variables_read(test);
+    let first_new = point.unit.store.variables.next_variable();
     let loop_condition = point.condition(test);
     let (store, ends) = (&point.unit.store, loop_condition.not());
     let is_left_early = store.regions[point.region()].exits.is_left_early();
     let is_informative = |part: &&Condition| {
-        is_left_early || !truths(part).into_iter().any(|truth| truth >= first_new && store.is_opaque(truth))
+        is_left_early || !boolean_variables(part).into_iter().any(|truth| truth >= first_new && store.is_opaque(truth))
     };
     let ends = Condition::all(ends.conjuncts().iter().filter(is_informative).cloned());
     vec![loop_condition, ends]

@@ -2,7 +2,7 @@
 
 use camfort_diagnostics::{Example, Level, Rule};
 
-use super::defaults::OF_SHAPES;
+use super::defaults::SHAPES_DEFAULTS;
 
 /// The rule A003, `argument-too-small`.
 pub(crate) static ARGUMENT_TOO_SMALL: Rule = Rule {
@@ -50,7 +50,7 @@ subroutine run(x, n)
 end subroutine
 ",
     ),
-    ..OF_SHAPES
+    ..SHAPES_DEFAULTS
 };
 
 /// The rule A007, `dummy-bounds-differ`.
@@ -98,7 +98,7 @@ subroutine damp(a, nx, ny)
 end subroutine
 ",
     ),
-    ..OF_SHAPES
+    ..SHAPES_DEFAULTS
 };
 
 /// The rule A009, `count-exceeds-buffer`.
@@ -135,7 +135,7 @@ subroutine share(h, n, comm)
 end subroutine
 ",
     ),
-    ..OF_SHAPES
+    ..SHAPES_DEFAULTS
 };
 
 /// The rule A013, `permuted-extents`.
@@ -179,7 +179,7 @@ contains
 end subroutine
 ",
     ),
-    ..OF_SHAPES
+    ..SHAPES_DEFAULTS
 };
 
 /// The rule A021, `call-breaks-assumption`.
@@ -228,5 +228,5 @@ subroutine ends(t, n, s)
 end subroutine
 ",
     ),
-    ..OF_SHAPES
+    ..SHAPES_DEFAULTS
 };

@@ -2,7 +2,7 @@
 
 use camfort_diagnostics::{Example, Harm, Level, Rule};
 
-use super::defaults::OF_SHAPES;
+use super::defaults::SHAPES_DEFAULTS;
 
 /// The rule A004, `out-of-bounds`.
 pub(crate) static OUT_OF_BOUNDS: Rule = Rule {
@@ -48,7 +48,7 @@ subroutine upwind(q, f, n)
 end subroutine
 ",
     ),
-    ..OF_SHAPES
+    ..SHAPES_DEFAULTS
 };
 
 /// The rule A005, `section-out-of-bounds`.
@@ -78,7 +78,7 @@ subroutine shift(x, n)
 end subroutine
 ",
     ),
-    ..OF_SHAPES
+    ..SHAPES_DEFAULTS
 };
 
 /// The rule A008, `substring-out-of-bounds`.
@@ -117,7 +117,7 @@ subroutine pairs(card, n)
 end subroutine
 ",
     ),
-    ..OF_SHAPES
+    ..SHAPES_DEFAULTS
 };
 
 /// The rule A022, `relies-on-short-circuit`.
@@ -156,5 +156,5 @@ subroutine twice(key, n, m)
 end subroutine
 ",
     ),
-    ..OF_SHAPES
+    ..SHAPES_DEFAULTS
 };

@@ -2,7 +2,7 @@
 
 use camfort_diagnostics::{Example, Level, Rule};
 
-use super::defaults::OF_SHAPES;
+use super::defaults::SHAPES_DEFAULTS;
 
 /// The rule A001, `shapes-differ`.
 pub(crate) static SHAPES_DIFFER: Rule = Rule {
@@ -36,7 +36,7 @@ subroutine centre(u, p, n)
 end subroutine
 ",
     ),
-    ..OF_SHAPES
+    ..SHAPES_DEFAULTS
 };
 
 /// The rule A002, `intrinsic-arguments-differ`.
@@ -70,7 +70,7 @@ subroutine apply(a, x, y, n)
 end subroutine
 ",
     ),
-    ..OF_SHAPES
+    ..SHAPES_DEFAULTS
 };
 
 /// The rule A006, `extent-negative`.
@@ -102,7 +102,7 @@ subroutine fill(n, m)
 end subroutine
 ",
     ),
-    ..OF_SHAPES
+    ..SHAPES_DEFAULTS
 };
 
 /// The rule A012, `contradictory-sizes`.
@@ -136,5 +136,5 @@ subroutine blend(a, b, n, m)
 end subroutine
 ",
     ),
-    ..OF_SHAPES
+    ..SHAPES_DEFAULTS
 };

@@ -3,4 +3,4 @@
 use camfort_diagnostics::{Harm, Rule};
 
 /// The default fields for a rule that the commands `shapes` and `lint` report.
-pub(super) const OF_SHAPES: Rule = Rule { harm: Harm::Statement, commands: &["shapes", "lint"], ..Rule::DEFAULT };
+pub(super) const SHAPES_DEFAULTS: Rule = Rule { harm: Harm::Statement, commands: &["shapes", "lint"], ..Rule::DEFAULT };

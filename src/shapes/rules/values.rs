@@ -2,7 +2,7 @@
 
 use camfort_diagnostics::{Example, Harm, Level, Rule};
 
-use super::defaults::OF_SHAPES;
+use super::defaults::SHAPES_DEFAULTS;
 
 /// The rule A010, `only-when-square`.
 pub(crate) static ONLY_WHEN_SQUARE: Rule = Rule {
@@ -48,7 +48,7 @@ subroutine add(h, rain, nx, ny)
 end subroutine
 ",
     ),
-    ..OF_SHAPES
+    ..SHAPES_DEFAULTS
 };
 
 /// The rule A011, `only-when-one`.
@@ -85,7 +85,7 @@ subroutine shift(y, n)
 end subroutine
 ",
     ),
-    ..OF_SHAPES
+    ..SHAPES_DEFAULTS
 };
 
 /// The rule A020, `may-fail`.
@@ -129,7 +129,7 @@ program log
 end program
 ",
     ),
-    ..OF_SHAPES
+    ..SHAPES_DEFAULTS
 };
 
 /// The rule A023, `contradicted-fact`.
@@ -160,5 +160,5 @@ subroutine layout(halo)
 end subroutine
 ",
     ),
-    ..OF_SHAPES
+    ..SHAPES_DEFAULTS
 };

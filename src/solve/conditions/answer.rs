@@ -23,13 +23,16 @@ pub enum Satisfiable {
 
 /// Converts the values of a linear problem's variables to a model of `condition`. Returns `None` if the values do not
 /// satisfy the condition.
-pub(super) fn model(problem: &Problem, condition: &Condition, values: &[i64]) -> Option<Model> {
+pub(super) fn checked_model(problem: &Problem, condition: &Condition, values: &[i64]) -> Option<Model> {
     let value = |symbolic_variable: SymbolicVariable| {
         problem.variable_of(symbolic_variable).map_or(0, |variable| values[variable as usize])
     };
-    let is_satisfied = condition.conjuncts().iter().all(|part| part.holds(&value) == Some(true));
+    let is_satisfied = condition.conjuncts().iter().all(|part| part.evaluate(&value) == Some(true));
     is_satisfied.then(|| {
-        problem.places().map(|(symbolic_variable, variable)| (symbolic_variable, values[variable as usize])).collect()
+        problem
+            .symbolic_variables()
+            .map(|(symbolic_variable, variable)| (symbolic_variable, values[variable as usize]))
+            .collect()
     })
 }
 
@@ -54,7 +57,7 @@ pub(super) enum Preference {
 }
 
 /// Returns the value to assign to a variable that no constraint restricts.
-pub(super) fn preferred(variable: u32, preference: Preference) -> i64 {
+pub(super) fn preferred_value(variable: u32, preference: Preference) -> i64 {
     match preference {
         Preference::Small => 1,
         Preference::Different => 3 + i64::from(variable % 7),

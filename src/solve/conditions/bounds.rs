@@ -5,24 +5,24 @@ use super::linear::{LinearFormula, Row, Variable};
 
 /// The lower and upper bound of each variable.
 pub(super) struct VariableBounds {
-    of: Vec<(i64, i64)>,
+    by_variable: Vec<(i64, i64)>,
     /// Whether some variable has no possible value.
     pub is_empty: bool,
 }
 
 /// The largest magnitude of a variable bound that is recorded. Larger bounds are ignored.
-const FAR: i64 = 1 << 40;
+const MAX_BOUND: i64 = 1 << 40;
 
 impl VariableBounds {
     /// Computes the bounds on each variable that follow from the linear constraints of a conjunction.
     pub(super) fn new(conjunction: &Conjunction<'_>, variable_count: usize) -> Self {
-        let mut bounds = VariableBounds { of: vec![(-FAR, FAR); variable_count], is_empty: false };
+        let mut bounds = VariableBounds { by_variable: vec![(-MAX_BOUND, MAX_BOUND); variable_count], is_empty: false };
         for _ in 0..4 {
             let mut changed = false;
-            for row in &conjunction.not_negative {
+            for row in &conjunction.inequalities {
                 changed |= bounds.tighten(row, 1);
             }
-            for row in &conjunction.zero {
+            for row in &conjunction.equalities {
                 changed |= bounds.tighten(row, 1) | bounds.tighten(row, -1);
             }
             if !changed || bounds.is_empty {
@@ -33,15 +33,15 @@ impl VariableBounds {
     }
 
     fn get(&self, variable: Variable) -> (i64, i64) {
-        self.of[variable as usize]
+        self.by_variable[variable as usize]
     }
 
     /// Returns the greatest value of `factor * variable` within the variable's bounds, or `None` if there is no known
     /// limit.
-    fn greatest(&self, variable: Variable, factor: i64) -> Option<i64> {
+    fn max_of_term(&self, variable: Variable, factor: i64) -> Option<i64> {
         let (lower_bound, upper_bound) = self.get(variable);
         let bound = if factor > 0 { upper_bound } else { lower_bound };
-        if bound.abs() >= FAR { None } else { bound.checked_mul(factor) }
+        if bound.abs() >= MAX_BOUND { None } else { bound.checked_mul(factor) }
     }
 
     /// Tightens the bounds of the variables in the linear expression `row`, using the constraint `sign * row >= 0`.
@@ -49,7 +49,7 @@ impl VariableBounds {
         let mut finite = Some(0_i64);
         let mut unbounded = 0;
         for (&variable, factor) in row.terms() {
-            match self.greatest(variable, factor * sign) {
+            match self.max_of_term(variable, factor * sign) {
                 Some(value) => finite = finite.and_then(|sum| sum.checked_add(value)),
                 None => unbounded += 1,
             }
@@ -64,7 +64,7 @@ impl VariableBounds {
         let mut changed = false;
         for (&variable, factor) in row.terms() {
             let factor = factor * sign;
-            let contribution = self.greatest(variable, factor);
+            let contribution = self.max_of_term(variable, factor);
             let rest = match (contribution, unbounded) {
                 (Some(contribution), 0) => total - contribution,
                 (None, 1) => total,
@@ -79,7 +79,7 @@ impl VariableBounds {
                 (lower_bound, upper_bound.min(slack))
             };
             if new != (lower_bound, upper_bound) {
-                self.of[variable as usize] = new;
+                self.by_variable[variable as usize] = new;
                 changed = true;
                 self.is_empty |= new.0 > new.1;
             }
@@ -88,20 +88,20 @@ impl VariableBounds {
     }
 
     /// Returns the greatest value of the linear expression `sign * row` when every variable is within its bounds.
-    fn greatest_of(&self, row: &Row, sign: i64) -> Option<i64> {
+    fn max_of_row(&self, row: &Row, sign: i64) -> Option<i64> {
         row.terms().try_fold(row.constant_term().checked_mul(sign)?, |sum, (&variable, factor)| {
-            sum.checked_add(self.greatest(variable, factor * sign)?)
+            sum.checked_add(self.max_of_term(variable, factor * sign)?)
         })
     }
 
     /// Returns whether `sign * row >= 0` whenever every variable is within its bounds.
     fn is_never_negative(&self, row: &Row, sign: i64) -> bool {
-        self.greatest_of(row, -sign).is_some_and(|greatest| greatest <= 0)
+        self.max_of_row(row, -sign).is_some_and(|greatest| greatest <= 0)
     }
 
     /// Returns whether `sign * row < 0` whenever every variable is within its bounds.
     fn is_always_negative(&self, row: &Row, sign: i64) -> bool {
-        self.greatest_of(row, sign).is_some_and(|greatest| greatest < 0)
+        self.max_of_row(row, sign).is_some_and(|greatest| greatest < 0)
     }
 
     /// Returns whether a formula is true or false, or `None` if the bounds of its variables do not determine that.

@@ -11,11 +11,11 @@ pub(super) type Alternatives<'p> = SmallVec<[&'p LinearFormula; 4]>;
 #[derive(Clone, Default)]
 pub(super) struct Conjunction<'p> {
     /// The linear expressions that must equal 0.
-    pub zero: Vec<&'p Row>,
+    pub equalities: Vec<&'p Row>,
     /// The linear expressions that must be at least 0.
-    pub not_negative: Vec<&'p Row>,
+    pub inequalities: Vec<&'p Row>,
     /// The disjunctions that have not been split into cases yet.
-    pub choices: Vec<Alternatives<'p>>,
+    pub disjunctions: Vec<Alternatives<'p>>,
 }
 
 impl<'p> Conjunction<'p> {
@@ -27,21 +27,21 @@ impl<'p> Conjunction<'p> {
                 [] => false,
                 [single] => self.assume(single),
                 _ => {
-                    self.choices.push(parts.iter().collect());
+                    self.disjunctions.push(parts.iter().collect());
                     true
                 }
             },
             LinearFormula::NotNegative(row) => match row.as_constant() {
                 Some(value) => value >= 0,
                 None => {
-                    self.not_negative.push(row);
+                    self.inequalities.push(row);
                     true
                 }
             },
             LinearFormula::Zero(row) => match row.as_constant() {
                 Some(value) => value == 0,
                 None => {
-                    self.zero.push(row);
+                    self.equalities.push(row);
                     true
                 }
             },
@@ -49,13 +49,13 @@ impl<'p> Conjunction<'p> {
     }
 
     /// Splits the conjunction into independent conjunctions that share no variables, ordered by their first constraint.
-    pub(super) fn parts(self, variable_count: usize) -> Vec<Self> {
-        let mut sets = Sets((0..variable_count as Variable).collect());
-        for row in self.zero.iter().chain(&self.not_negative) {
+    pub(super) fn independent_parts(self, variable_count: usize) -> Vec<Self> {
+        let mut sets = UnionFind((0..variable_count as Variable).collect());
+        for row in self.equalities.iter().chain(&self.inequalities) {
             let first = row.atoms().next().copied();
             row.atoms().for_each(|&variable| sets.unite(first, variable));
         }
-        for choice in &self.choices {
+        for choice in &self.disjunctions {
             let mut first = None;
             choice.iter().for_each(|formula| unite_variables(&mut sets, formula, &mut first));
         }
@@ -70,26 +70,26 @@ impl<'p> Conjunction<'p> {
             }
             *number
         };
-        for row in self.zero {
+        for row in self.equalities {
             let number = number_of(row.atoms().next().copied(), &mut parts);
-            parts[number].zero.push(row);
+            parts[number].equalities.push(row);
         }
-        for row in self.not_negative {
+        for row in self.inequalities {
             let number = number_of(row.atoms().next().copied(), &mut parts);
-            parts[number].not_negative.push(row);
+            parts[number].inequalities.push(row);
         }
-        for choice in self.choices {
+        for choice in self.disjunctions {
             let number = number_of(choice.iter().find_map(|formula| formula.first_variable()), &mut parts);
-            parts[number].choices.push(choice);
+            parts[number].disjunctions.push(choice);
         }
         parts
     }
 }
 
 /// A union-find structure over variables. Each entry is the variable's parent, or the variable itself.
-struct Sets(Vec<Variable>);
+struct UnionFind(Vec<Variable>);
 
-impl Sets {
+impl UnionFind {
     /// Returns the representative of a variable's set.
     fn find(&mut self, variable: Variable) -> Variable {
         let mut current = variable;
@@ -108,7 +108,7 @@ impl Sets {
 }
 
 /// Merges all variables of a formula into one union-find set, the set of the variable `first`.
-fn unite_variables(sets: &mut Sets, formula: &LinearFormula, first: &mut Option<Variable>) {
+fn unite_variables(sets: &mut UnionFind, formula: &LinearFormula, first: &mut Option<Variable>) {
     match formula {
         LinearFormula::All(parts) | LinearFormula::Any(parts) => {
             parts.iter().for_each(|part| unite_variables(sets, part, first))

@@ -4,7 +4,7 @@
 use camfort_math::symbolic::gcd;
 use camfort_source::limits;
 
-use super::answer::{Preference, preferred};
+use super::answer::{Preference, preferred_value};
 use super::conjunction::Conjunction;
 use super::linear::{Row, Variable};
 use super::rows::Inequalities;
@@ -14,13 +14,13 @@ const MAX_ROWS: usize = 120;
 
 /// The result of eliminating all variables from a set of linear constraints.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Eliminated {
+pub(super) enum EliminationOutcome {
     /// The constraints are unsatisfiable.
     Impossible,
     /// The constraints hold for the values that were assigned to their variables.
-    Values,
+    Solved,
     /// The constraints have a rational solution but no integer solution was found, or the size limit was reached.
-    Unclear,
+    Inconclusive,
 }
 
 /// How a variable was eliminated.
@@ -33,41 +33,49 @@ enum EliminationStep {
 
 /// Solves the linear constraints of a conjunction by eliminating their variables, and stores a solution in `values`.
 /// The entries of `values` for other variables are unchanged.
-pub(super) fn eliminate(conjunction: &Conjunction<'_>, values: &mut [i64], preference: Preference) -> Eliminated {
-    let mut zero: Vec<Row> = conjunction.zero.iter().map(|&row| row.clone()).collect();
+pub(super) fn eliminate(
+    conjunction: &Conjunction<'_>,
+    values: &mut [i64],
+    preference: Preference,
+) -> EliminationOutcome {
+    let mut zero: Vec<Row> = conjunction.equalities.iter().map(|&row| row.clone()).collect();
     let mut sums = Inequalities::new(values.len());
-    for &row in &conjunction.not_negative {
+    for &row in &conjunction.inequalities {
         if sums.add(row.clone()).is_none() {
-            return Eliminated::Impossible;
+            return EliminationOutcome::Impossible;
         }
     }
     for &variable in zero.iter().chain(sums.iter()).flat_map(Row::atoms) {
-        values[variable as usize] = preferred(variable, preference);
+        values[variable as usize] = preferred_value(variable, preference);
     }
     let mut steps = Vec::new();
     while let Some(sum) = take_equality(&mut zero) {
         match eliminate_equality(sum, &mut zero, &mut sums, &mut steps) {
             Some(true) => {}
-            Some(false) => return Eliminated::Impossible,
-            None => return Eliminated::Unclear,
+            Some(false) => return EliminationOutcome::Impossible,
+            None => return EliminationOutcome::Inconclusive,
         }
     }
-    while let Some(variable) = sums.cheapest() {
-        let inequalities = sums.take(variable);
+    while let Some(variable) = sums.cheapest_variable() {
+        let inequalities = sums.take_containing(variable);
         for below in inequalities.iter().filter(|sum| sum.coefficient(&variable) > 0) {
             for above in inequalities.iter().filter(|sum| sum.coefficient(&variable) < 0) {
-                let Some(combined) = combine(below, above, variable) else { return Eliminated::Unclear };
+                let Some(combined) = combine(below, above, variable) else { return EliminationOutcome::Inconclusive };
                 if sums.add(combined).is_none() {
-                    return Eliminated::Impossible;
+                    return EliminationOutcome::Impossible;
                 }
             }
         }
         if limits::exceeds!(sums.len(), MAX_ROWS) {
-            return Eliminated::Unclear;
+            return EliminationOutcome::Inconclusive;
         }
         steps.push(EliminationStep::Bounded(variable, inequalities));
     }
-    if give_values(&steps, values).is_some() { Eliminated::Values } else { Eliminated::Unclear }
+    if back_substitute(&steps, values).is_some() {
+        EliminationOutcome::Solved
+    } else {
+        EliminationOutcome::Inconclusive
+    }
 }
 
 /// Removes and returns the next equality to eliminate, preferring an equality with a coefficient of 1 or -1.
@@ -88,11 +96,11 @@ fn eliminate_equality(
     if let Some(number) = sum.as_constant() {
         return Some(number == 0);
     }
-    let divisor = sum.divisor()?;
+    let divisor = sum.coefficient_gcd()?;
     if sum.constant_term() % divisor != 0 {
         return Some(false);
     }
-    let sum = sum.divided(divisor);
+    let sum = sum.divided_by(divisor);
     let Some((&variable, factor)) = sum.terms().find(|(_, factor)| factor.abs() == 1) else {
         let opposite = sum.clone().checked_mul(-1)?;
         return Some(sums.add(sum).is_some() && sums.add(opposite).is_some());
@@ -103,7 +111,7 @@ fn eliminate_equality(
     for equality in zero.iter_mut().filter(|row| row.coefficient(&variable) != 0) {
         *equality = eliminate_from(equality)?;
     }
-    for inequality in sums.take(variable) {
+    for inequality in sums.take_containing(variable) {
         if sums.add(eliminate_from(&inequality)?).is_none() {
             return Some(false);
         }
@@ -121,7 +129,7 @@ fn combine(below: &Row, above: &Row, variable: Variable) -> Option<Row> {
 
 /// Assigns the variables in reverse order of elimination. Returns `None` if a variable has no integer value within its
 /// bounds.
-fn give_values(steps: &[EliminationStep], values: &mut [i64]) -> Option<()> {
+fn back_substitute(steps: &[EliminationStep], values: &mut [i64]) -> Option<()> {
     for step in steps.iter().rev() {
         match step {
             EliminationStep::Equals(variable, sum) => {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use camfort_math::symbolic::{Affine, Applied, Atom, Condition, Operation, Relation, SymbolicVariable, Term};
+use camfort_math::symbolic::{Affine, Application, Atom, Condition, Operation, Relation, SymbolicVariable, Term};
 use camfort_source::limits;
 use rustc_hash::FxHashMap;
 
@@ -47,16 +47,16 @@ pub(super) struct Problem {
     variables: FxHashMap<Atom, Variable>,
     /// The 0-or-1 variable for each Boolean symbolic variable. The map is ordered, so that conditions that differ only
     /// in the numbering of their variables give the same problem.
-    truths: BTreeMap<SymbolicVariable, Variable>,
-    count: Variable,
-    products: usize,
+    boolean_variables: BTreeMap<SymbolicVariable, Variable>,
+    variable_count: Variable,
+    product_count: usize,
     /// The non-linear operations whose results the formulas only approximate.
-    inexact: Vec<Inexact>,
+    inexact_operations: Vec<InexactOperation>,
 }
 
 /// An operation that is only approximated: a product, or a division by a non-constant.
 #[derive(Clone, Debug)]
-struct Inexact {
+struct InexactOperation {
     operation: Operation,
     result: Row,
     operands: Vec<Row>,
@@ -72,38 +72,38 @@ impl Problem {
         let mut problem = Problem {
             formulas: Vec::new(),
             variables: FxHashMap::default(),
-            truths: BTreeMap::new(),
-            count: 0,
-            products: 0,
-            inexact: Vec::new(),
+            boolean_variables: BTreeMap::new(),
+            variable_count: 0,
+            product_count: 0,
+            inexact_operations: Vec::new(),
         };
         let formula = problem.formula(condition)?;
         problem.formulas.push(formula);
-        problem.link_truths()?;
+        problem.link_booleans()?;
         Some(problem)
     }
 
     /// Returns the number of variables.
     pub(super) fn variable_count(&self) -> usize {
-        self.count as usize
+        self.variable_count as usize
     }
 
     /// Returns the solver variable for a symbolic variable. If the symbolic variable is also used as a Boolean, the
     /// result stands for its numeric value.
     pub(super) fn variable_of(&self, variable: SymbolicVariable) -> Option<Variable> {
-        self.variables.get(&Atom::SymbolicVariable(variable)).or_else(|| self.truths.get(&variable)).copied()
+        self.variables.get(&Atom::SymbolicVariable(variable)).or_else(|| self.boolean_variables.get(&variable)).copied()
     }
 
     /// Returns the symbolic variables with their solver variables.
-    pub(super) fn places(&self) -> impl Iterator<Item = (SymbolicVariable, Variable)> + '_ {
+    pub(super) fn symbolic_variables(&self) -> impl Iterator<Item = (SymbolicVariable, Variable)> + '_ {
         let numbers = self.variables.iter().filter_map(|(atom, &variable)| match atom {
             Atom::SymbolicVariable(symbolic_variable) => Some((*symbolic_variable, variable)),
-            Atom::Applied(_) => None,
+            Atom::Application(_) => None,
         });
         let is_number = |symbolic_variable: &SymbolicVariable| {
             self.variables.contains_key(&Atom::SymbolicVariable(*symbolic_variable))
         };
-        let truths = self.truths.iter().filter(move |(symbolic_variable, _)| !is_number(symbolic_variable));
+        let truths = self.boolean_variables.iter().filter(move |(symbolic_variable, _)| !is_number(symbolic_variable));
         numbers.chain(truths.map(|(&symbolic_variable, &variable)| (symbolic_variable, variable)))
     }
 
@@ -111,17 +111,17 @@ impl Problem {
     /// `values`. In each product, all operands but one are fixed in the same way; the free operand is the first if
     /// `first` is set, and otherwise the last. Returns `None` if the problem is already linear, or on overflow.
     pub(super) fn linearised(&self, values: &[i64], first: bool) -> Option<Problem> {
-        if self.inexact.is_empty() {
+        if self.inexact_operations.is_empty() {
             return None;
         }
         let mut special_case = Problem {
             formulas: self.formulas.clone(),
             variables: self.variables.clone(),
-            truths: self.truths.clone(),
-            inexact: Vec::new(),
+            boolean_variables: self.boolean_variables.clone(),
+            inexact_operations: Vec::new(),
             ..*self
         };
-        for Inexact { operation, result, operands } in &self.inexact {
+        for InexactOperation { operation, result, operands } in &self.inexact_operations {
             let free = if first || *operation != Operation::Product { 0 } else { operands.len().checked_sub(1)? };
             let mut number = 1_i64;
             for (_, row) in operands.iter().enumerate().filter(|(index, _)| *index != free) {
@@ -134,9 +134,9 @@ impl Problem {
             let (operand, divisor) = (operands.get(free)?, Row::constant(number));
             let constraints = match operation {
                 Operation::Product => vec![LinearFormula::Zero(minus(result, &operand.clone().checked_mul(number)?)?)],
-                Operation::Quotient if number != 0 => quotient(result, operand, &divisor)?,
-                Operation::Remainder if number != 0 => special_case.remainder(result, operand, &divisor)?,
-                Operation::Modulo if number != 0 => special_case.modulo(result, operand, &divisor)?,
+                Operation::Quotient if number != 0 => quotient_constraints(result, operand, &divisor)?,
+                Operation::Remainder if number != 0 => special_case.remainder_constraints(result, operand, &divisor)?,
+                Operation::Modulo if number != 0 => special_case.modulo_constraints(result, operand, &divisor)?,
                 Operation::Quotient
                 | Operation::Remainder
                 | Operation::Modulo
@@ -151,8 +151,8 @@ impl Problem {
 
     /// For each variable that is used both as a Boolean and as an integer, adds the constraint that the Boolean is true
     /// exactly if the integer is not 0.
-    fn link_truths(&mut self) -> Option<()> {
-        for (&variable, &truth) in &self.truths {
+    fn link_booleans(&mut self) -> Option<()> {
+        for (&variable, &truth) in &self.boolean_variables {
             let Some(&number) = self.variables.get(&Atom::SymbolicVariable(variable)) else { continue };
             let (truth, number) = (Row::atom(truth), Row::atom(number));
             let true_case = LinearFormula::All(vec![at_least(&truth, 1)?, not_zero(&number)?]);
@@ -175,7 +175,7 @@ impl Problem {
                 }
             }
             Condition::Logical(variable, value) => {
-                let truth = self.truth(*variable)?;
+                let truth = self.boolean_row(*variable)?;
                 if *value { at_least(&truth, 1)? } else { at_most(&truth, 0)? }
             }
             Condition::All(parts) => LinearFormula::All(self.formulas_of(parts)?),
@@ -197,12 +197,12 @@ impl Problem {
     }
 
     /// Returns a linear expression that is 1 if a symbolic variable is true and 0 if it is false.
-    fn truth(&mut self, symbolic_variable: SymbolicVariable) -> Option<Row> {
-        if let Some(&cached_variable) = self.truths.get(&symbolic_variable) {
+    fn boolean_row(&mut self, symbolic_variable: SymbolicVariable) -> Option<Row> {
+        if let Some(&cached_variable) = self.boolean_variables.get(&symbolic_variable) {
             return Some(Row::atom(cached_variable));
         }
-        let variable = self.fresh();
-        self.truths.insert(symbolic_variable, variable);
+        let variable = self.fresh_variable();
+        self.boolean_variables.insert(symbolic_variable, variable);
         let row = Row::atom(variable);
         self.formulas.extend([at_least(&row, 0)?, at_most(&row, 1)?]);
         Some(row)
@@ -212,16 +212,16 @@ impl Problem {
         if let Some(&cached_variable) = self.variables.get(atom) {
             return Some(cached_variable);
         }
-        let variable = self.fresh();
+        let variable = self.fresh_variable();
         self.variables.insert(atom.clone(), variable);
-        if let Atom::Applied(application) = atom {
-            self.define(variable, application)?;
+        if let Atom::Application(application) = atom {
+            self.define_operation(variable, application)?;
         }
         Some(variable)
     }
 
     /// Adds the constraints that relate the variable `result` to the operands of the non-linear operation `application`.
-    fn define(&mut self, result: Variable, application: &Applied) -> Option<()> {
+    fn define_operation(&mut self, result: Variable, application: &Application) -> Option<()> {
         let operands = application.operands.iter().map(|operand| self.row(operand)).collect::<Option<Vec<Row>>>()?;
         let result = Row::atom(result);
         let is_exact = match application.operation {
@@ -233,21 +233,23 @@ impl Problem {
         };
         if !is_exact {
             let (operation, result, operands) = (application.operation, result.clone(), operands.clone());
-            self.inexact.push(Inexact { operation, result, operands });
+            self.inexact_operations.push(InexactOperation { operation, result, operands });
         }
         let constraints = match (application.operation, operands.as_slice()) {
-            (Operation::Maximum, arguments) => extreme(&result, arguments, 1)?,
-            (Operation::Minimum, arguments) => extreme(&result, arguments, -1)?,
+            (Operation::Maximum, arguments) => extremum_constraints(&result, arguments, 1)?,
+            (Operation::Minimum, arguments) => extremum_constraints(&result, arguments, -1)?,
             (Operation::Absolute, [operand]) => {
                 let negative = operand.clone().checked_mul(-1)?;
-                extreme(&result, &[operand.clone(), negative], 1)?
+                extremum_constraints(&result, &[operand.clone(), negative], 1)?
             }
-            (Operation::Quotient, [left, right]) => quotient(&result, left, right)?,
-            (Operation::Remainder, [left, right]) => self.remainder(&result, left, right)?,
-            (Operation::Modulo, [left, right]) => self.modulo(&result, left, right)?,
-            (Operation::Product, [left, right]) if !limits::reached!(MAX_PRODUCTS, self.products >= MAX_PRODUCTS) => {
-                self.products += 1;
-                product(&result, left, right)?
+            (Operation::Quotient, [left, right]) => quotient_constraints(&result, left, right)?,
+            (Operation::Remainder, [left, right]) => self.remainder_constraints(&result, left, right)?,
+            (Operation::Modulo, [left, right]) => self.modulo_constraints(&result, left, right)?,
+            (Operation::Product, [left, right])
+                if !limits::reached!(MAX_PRODUCTS, self.product_count >= MAX_PRODUCTS) =>
+            {
+                self.product_count += 1;
+                product_constraints(&result, left, right)?
             }
             (
                 Operation::Product
@@ -264,7 +266,7 @@ impl Problem {
 
     /// Returns the constraints for a remainder: `result = left - right * q`, where `q` is a fresh variable for the
     /// quotient.
-    fn remainder(&mut self, result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
+    fn remainder_constraints(&mut self, result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
         let Some(divisor) = right.as_constant() else {
             let positive = at_least(right, 1)?;
             let below = not_negative(minus(right, result)?.checked_add_constant(-1)?);
@@ -277,7 +279,7 @@ impl Problem {
             let constraints = LinearFormula::All(vec![positive, below, LinearFormula::Any(vec![case(1)?, case(-1)?])]);
             return Some(vec![LinearFormula::Any(vec![at_most(right, 0)?, constraints])]);
         };
-        let quotient_variable = Row::atom(self.fresh());
+        let quotient_variable = Row::atom(self.fresh_variable());
         let multiple = quotient_variable.checked_mul(divisor)?;
         let balance = minus(&minus(left, &multiple)?, result)?;
         let max_remainder = i64::try_from(divisor.unsigned_abs()).ok()? - 1;
@@ -289,13 +291,13 @@ impl Problem {
         ])
     }
 
-    fn modulo(&mut self, result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
+    fn modulo_constraints(&mut self, result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
         let Some(divisor) = right.as_constant() else {
             let below = not_negative(minus(right, result)?.checked_add_constant(-1)?);
             let constraints = LinearFormula::All(vec![at_least(right, 1)?, not_negative(result.clone()), below]);
             return Some(vec![LinearFormula::Any(vec![at_most(right, 0)?, constraints])]);
         };
-        let quotient_variable = Row::atom(self.fresh());
+        let quotient_variable = Row::atom(self.fresh_variable());
         let balance = minus(&minus(left, &quotient_variable.checked_mul(divisor)?)?, result)?;
         let range = if divisor > 0 {
             vec![not_negative(result.clone()), at_most(result, divisor - 1)?]
@@ -306,9 +308,9 @@ impl Problem {
     }
 
     /// Returns a new variable.
-    fn fresh(&mut self) -> Variable {
-        self.count += 1;
-        self.count - 1
+    fn fresh_variable(&mut self) -> Variable {
+        self.variable_count += 1;
+        self.variable_count - 1
     }
 }
 
@@ -341,7 +343,7 @@ fn at_least(row: &Row, lower_bound: i64) -> Option<LinearFormula> {
 
 /// Returns the constraints that make `result` the maximum (`sign` 1) or minimum (`sign` -1) of `operands`: the result
 /// bounds every operand and equals one of them.
-fn extreme(result: &Row, operands: &[Row], sign: i64) -> Option<Vec<LinearFormula>> {
+fn extremum_constraints(result: &Row, operands: &[Row], sign: i64) -> Option<Vec<LinearFormula>> {
     let mut constraints = Vec::new();
     let mut one_of = Vec::new();
     for operand in operands {
@@ -355,7 +357,7 @@ fn extreme(result: &Row, operands: &[Row], sign: i64) -> Option<Vec<LinearFormul
 
 /// Returns the constraints that make `result` the truncated quotient `left / right`. The constraints are exact for a
 /// constant divisor. Otherwise they only place the result between 0 and the dividend.
-fn quotient(result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
+fn quotient_constraints(result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
     let Some(divisor) = right.as_constant() else {
         let within_dividend = not_negative(minus(left, result)?);
         let constraints = LinearFormula::All(vec![not_negative(result.clone()), within_dividend]);
@@ -370,7 +372,7 @@ fn quotient(result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>>
 
 /// Returns linear constraints that approximate `result = left * right`. The product is 0 if a factor is 0, and
 /// `(left - 1) * (right - 1)` is not negative if both factors are positive.
-fn product(result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
+fn product_constraints(result: &Row, left: &Row, right: &Row) -> Option<Vec<LinearFormula>> {
     let grows = not_negative(minus(&minus(result, left)?, right)?.checked_add_constant(1)?);
     let grows = LinearFormula::Any(vec![at_most(left, 0)?, at_most(right, 0)?, grows]);
     let vanishes = |factor: &Row| -> Option<LinearFormula> {

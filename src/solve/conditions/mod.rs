@@ -32,7 +32,7 @@ use smallvec::SmallVec;
 use super::DecisionProcedure;
 use answer::Effort;
 use linear::Problem;
-use native::Decided;
+use native::NativeDecision;
 use repair::Valuation;
 use shared::AnswerKey;
 
@@ -40,31 +40,31 @@ pub use answer::{Model, Satisfiable};
 pub use shared::SharedAnswers;
 
 /// The maximum number of answers that one solver caches.
-const MAX_REMEMBERED: usize = 1 << 16;
+const MAX_CACHED_ANSWERS: usize = 1 << 16;
 
 /// A solver for conditions, with a cache and a work limit.
 #[derive(Debug)]
 pub struct ConditionSolver {
     procedure: DecisionProcedure,
-    shared: Arc<SharedAnswers>,
-    known: FxHashMap<Condition, Satisfiable>,
+    shared_answers: Arc<SharedAnswers>,
+    cached_answers: FxHashMap<Condition, Satisfiable>,
     /// For each earlier condition, whether it is satisfiable (`None` if undecided), and the kind of answer that was
     /// requested.
-    answered: FxHashMap<Condition, (Option<bool>, Effort)>,
+    cached_verdicts: FxHashMap<Condition, (Option<bool>, Effort)>,
     /// The last model found while trying to refute a condition. The field `example` holds the last model found while
     /// trying to satisfy a condition. The next query of the same kind usually has a similar model.
     counterexample: Valuation,
     example: Valuation,
     /// The remaining work budget. One unit is one conjunction that the native procedure examines, and one query to Z3
-    /// costs `WORK_OF_Z3` units.
-    left: u32,
+    /// costs `Z3_QUERY_COST` units.
+    remaining_work: u32,
 }
 
 /// The work budget of one solver, in conjunctions examined. Using it up takes at most a few tenths of a second.
 const MAX_WORK: u32 = 4_000;
 
 /// The amount that one query to Z3 subtracts from a solver's work budget.
-const WORK_OF_Z3: u32 = 50;
+const Z3_QUERY_COST: u32 = 50;
 
 /// The maximum number of variables in a query to Z3. Z3 is used for problems with hard arithmetic, not for large
 /// problems.
@@ -75,34 +75,34 @@ impl ConditionSolver {
     pub fn new(procedure: DecisionProcedure, shared: Arc<SharedAnswers>) -> Self {
         ConditionSolver {
             procedure,
-            shared,
-            known: FxHashMap::default(),
-            answered: FxHashMap::default(),
+            shared_answers: shared,
+            cached_answers: FxHashMap::default(),
+            cached_verdicts: FxHashMap::default(),
             counterexample: Valuation::default(),
             example: Valuation::default(),
-            left: MAX_WORK,
+            remaining_work: MAX_WORK,
         }
     }
 
     /// Decides whether a condition is satisfiable. The model has small values if possible.
     pub fn satisfiable(&mut self, condition: &Condition) -> Satisfiable {
-        if let Some(trivial_answer) = trivial(condition) {
+        if let Some(trivial_answer) = trivial_answer(condition) {
             return trivial_answer;
         }
-        if let Some(cached_answer) = self.known.get(condition) {
+        if let Some(cached_answer) = self.cached_answers.get(condition) {
             return cached_answer.clone();
         }
         let answer = self.decide(condition, Effort::FindSmall);
-        if self.known.len() >= MAX_REMEMBERED {
-            self.known.clear();
+        if self.cached_answers.len() >= MAX_CACHED_ANSWERS {
+            self.cached_answers.clear();
         }
-        self.known.insert(condition.clone(), answer.clone());
+        self.cached_answers.insert(condition.clone(), answer.clone());
         answer
     }
 
     /// Returns whether the conjunction of the given conditions is certainly unsatisfiable.
     pub fn is_impossible(&mut self, conditions: &[Condition]) -> bool {
-        self.find_out(conditions, Effort::Refute) == Some(false)
+        self.query_conjunction(conditions, Effort::Refute) == Some(false)
     }
 
     /// Returns whether the conjunction of the given conditions is certainly satisfiable.
@@ -112,44 +112,44 @@ impl ConditionSolver {
 
     /// Returns whether the conjunction of the given conditions is satisfiable, or `None` if that is unknown.
     pub fn can_hold(&mut self, conditions: &[Condition]) -> Option<bool> {
-        self.find_out(conditions, Effort::Decide)
+        self.query_conjunction(conditions, Effort::Decide)
     }
 
-    fn values(&mut self, effort: Effort) -> &mut Valuation {
+    fn last_model(&mut self, effort: Effort) -> &mut Valuation {
         if effort == Effort::Refute { &mut self.counterexample } else { &mut self.example }
     }
 
-    fn find_out(&mut self, conditions: &[Condition], effort: Effort) -> Option<bool> {
+    fn query_conjunction(&mut self, conditions: &[Condition], effort: Effort) -> Option<bool> {
         let parts: SmallVec<[&Condition; 64]> = conditions.iter().flat_map(Condition::conjuncts).collect();
-        if self.values(effort).repair(&parts) {
+        if self.last_model(effort).repair(&parts) {
             return Some(true);
         }
         let condition = Condition::all(conditions.iter().cloned());
-        if let Some(&(cached_answer, cached_effort)) = self.answered.get(&condition)
+        if let Some(&(cached_answer, cached_effort)) = self.cached_verdicts.get(&condition)
             && (cached_answer.is_some() || cached_effort >= effort)
         {
             return cached_answer;
         }
-        let can_hold = match trivial(&condition).unwrap_or_else(|| self.decide(&condition, effort)) {
+        let can_hold = match trivial_answer(&condition).unwrap_or_else(|| self.decide(&condition, effort)) {
             Satisfiable::Model(model) => {
                 for (variable, value) in model {
-                    self.values(effort).replace(variable, value);
+                    self.last_model(effort).replace(variable, value);
                 }
                 Some(true)
             }
             Satisfiable::No => Some(false),
             Satisfiable::Unknown => None,
         };
-        if self.answered.len() >= MAX_REMEMBERED {
-            self.answered.clear();
+        if self.cached_verdicts.len() >= MAX_CACHED_ANSWERS {
+            self.cached_verdicts.clear();
         }
-        self.answered.insert(condition, (can_hold, effort));
+        self.cached_verdicts.insert(condition, (can_hold, effort));
         can_hold
     }
 
     /// Returns whether the solver has reached its work limit and answers no further queries.
     pub fn is_exhausted(&self) -> bool {
-        self.left == 0
+        self.remaining_work == 0
     }
 
     fn decide(&mut self, condition: &Condition, effort: Effort) -> Satisfiable {
@@ -157,16 +157,16 @@ impl ConditionSolver {
             return Satisfiable::Unknown;
         }
         let question = AnswerKey::new(condition, effort, self.procedure);
-        let cached_answer = question.as_ref().and_then(|question| self.shared.get(question));
+        let cached_answer = question.as_ref().and_then(|question| self.shared_answers.get(question));
         let (answer, work) = cached_answer.unwrap_or_else(|| {
-            let (answer, work) = decided(condition, effort, self.procedure);
+            let (answer, work) = run_procedure(condition, effort, self.procedure);
             if let Some(question) = question {
-                self.shared.keep(&question, &answer, work);
+                self.shared_answers.insert(&question, &answer, work);
             }
             (answer, work)
         });
-        self.left = self.left.saturating_sub(work);
-        if self.left == 0 {
+        self.remaining_work = self.remaining_work.saturating_sub(work);
+        if self.remaining_work == 0 {
             limits::report!(MAX_WORK);
         }
         answer
@@ -174,12 +174,13 @@ impl ConditionSolver {
 }
 
 /// Runs a decision procedure, and returns its answer and the work that it took.
-fn decided(condition: &Condition, effort: Effort, procedure: DecisionProcedure) -> (Satisfiable, u32) {
+fn run_procedure(condition: &Condition, effort: Effort, procedure: DecisionProcedure) -> (Satisfiable, u32) {
     let Some(problem) = Problem::new(condition) else { return (Satisfiable::Unknown, 0) };
-    let Decided { answer: native, is_relaxed, work } = native::decide(&problem, condition, effort);
+    let NativeDecision { answer: native, is_relaxation_satisfiable: is_relaxed, work } =
+        native::decide(&problem, condition, effort);
     let is_open = native == Satisfiable::Unknown && !is_relaxed && problem.variable_count() <= MAX_VARIABLES_FOR_Z3;
     match procedure {
-        DecisionProcedure::Z3 if is_open => (z3::decide(&problem, condition), work + WORK_OF_Z3),
+        DecisionProcedure::Z3 if is_open => (z3::decide(&problem, condition), work + Z3_QUERY_COST),
         DecisionProcedure::Native | DecisionProcedure::Z3 => (native, work),
         DecisionProcedure::Both => {
             let agreed_answer = match (native, z3::decide(&problem, condition)) {
@@ -187,13 +188,13 @@ fn decided(condition: &Condition, effort: Effort, procedure: DecisionProcedure) 
                 (model @ Satisfiable::Model(_), Satisfiable::Model(_)) => model,
                 _ => Satisfiable::Unknown,
             };
-            (agreed_answer, work + WORK_OF_Z3)
+            (agreed_answer, work + Z3_QUERY_COST)
         }
     }
 }
 
 /// Returns the answer for a condition that is literally true or false, and `None` for any other condition.
-fn trivial(condition: &Condition) -> Option<Satisfiable> {
+fn trivial_answer(condition: &Condition) -> Option<Satisfiable> {
     match condition {
         Condition::True => Some(Satisfiable::Model(Model::new())),
         Condition::False => Some(Satisfiable::No),

@@ -4,10 +4,10 @@
 use camfort_math::symbolic::Condition;
 use camfort_source::limits;
 
-use super::answer::{Effort, Model, Preference, Satisfiable, model, preferred};
+use super::answer::{Effort, Model, Preference, Satisfiable, checked_model, preferred_value};
 use super::bounds::VariableBounds;
 use super::conjunction::{Alternatives, Conjunction};
-use super::elimination::{Eliminated, eliminate};
+use super::elimination::{EliminationOutcome, eliminate};
 use super::linear::{LinearFormula, Problem, Variable, value_of};
 
 /// The maximum number of conjunctions examined for one query.
@@ -15,47 +15,49 @@ const MAX_CASES: u32 = 100;
 
 /// The maximum number of conjunctions examined if the caller only needs a proof of unsatisfiability, which is usually
 /// found early.
-const FEWEST_CASES: u32 = 10;
+const MAX_REFUTATION_CASES: u32 = 10;
 
 /// The work limit if the caller only needs a proof of unsatisfiability. One conjunction costs the square of the number
 /// of variables.
-const WORK_FOR_NO: usize = 60_000;
+const MAX_REFUTATION_WORK: usize = 60_000;
 
 /// The answer of the native procedure, and the work that it took.
-pub(super) struct Decided {
+pub(super) struct NativeDecision {
     pub answer: Satisfiable,
     /// Whether the linear relaxation of the condition is satisfiable, so that it cannot prove the condition
     /// unsatisfiable.
-    pub is_relaxed: bool,
+    pub is_relaxation_satisfiable: bool,
     /// The number of conjunctions examined.
     pub work: u32,
 }
 
 /// Decides whether a condition is satisfiable. `problem` is its linearisation.
-pub(super) fn decide(problem: &Problem, condition: &Condition, effort: Effort) -> Decided {
+pub(super) fn decide(problem: &Problem, condition: &Condition, effort: Effort) -> NativeDecision {
     let most_cases = match effort {
         Effort::Refute => {
             let variables = problem.variable_count().max(1);
-            u32::try_from(WORK_FOR_NO / (variables * variables)).unwrap_or(MAX_CASES).clamp(FEWEST_CASES, MAX_CASES)
+            u32::try_from(MAX_REFUTATION_WORK / (variables * variables))
+                .unwrap_or(MAX_CASES)
+                .clamp(MAX_REFUTATION_CASES, MAX_CASES)
         }
         Effort::Decide | Effort::FindSmall => MAX_CASES,
     };
     let preference = if effort == Effort::FindSmall { Preference::Small } else { Preference::Different };
     let mut search = ModelSearch::new(problem, condition, preference, most_cases);
     let outcome = search.start();
-    let mut work = search.cases;
+    let mut work = search.case_count;
     let mut is_relaxed = false;
     let answer = match outcome {
         CaseOutcome::Model(model) => Satisfiable::Model(model),
         CaseOutcome::Impossible => Satisfiable::No,
         CaseOutcome::GaveUp => Satisfiable::Unknown,
-        CaseOutcome::Values => {
+        CaseOutcome::Solved => {
             is_relaxed = true;
             let mut solve_special_case = |first: bool| {
                 let special_case = problem.linearised(&search.values, first)?;
                 let mut search = ModelSearch::new(&special_case, condition, preference, most_cases);
                 let outcome = search.start();
-                work += search.cases;
+                work += search.case_count;
                 if let CaseOutcome::Model(model) = outcome { Some(model) } else { None }
             };
             solve_special_case(true)
@@ -63,7 +65,7 @@ pub(super) fn decide(problem: &Problem, condition: &Condition, effort: Effort) -
                 .map_or(Satisfiable::Unknown, Satisfiable::Model)
         }
     };
-    Decided { answer, is_relaxed, work }
+    NativeDecision { answer, is_relaxation_satisfiable: is_relaxed, work }
 }
 
 /// Simplifies the disjunctions using the bounds of the variables. Returns `false` if the conjunction is unsatisfiable.
@@ -75,7 +77,7 @@ fn prune(conjunction: &mut Conjunction<'_>, variable_count: usize) -> bool {
         }
         let mut forced = Vec::new();
         let mut open_choices = Vec::new();
-        for mut choice in std::mem::take(&mut conjunction.choices) {
+        for mut choice in std::mem::take(&mut conjunction.disjunctions) {
             if choice.iter().any(|part| bounds.decide(part) == Some(true)) {
                 continue;
             }
@@ -86,7 +88,7 @@ fn prune(conjunction: &mut Conjunction<'_>, variable_count: usize) -> bool {
                 _ => open_choices.push(choice),
             }
         }
-        conjunction.choices = open_choices;
+        conjunction.disjunctions = open_choices;
         if forced.is_empty() {
             return true;
         }
@@ -102,8 +104,8 @@ struct ModelSearch<'p> {
     problem: &'p Problem,
     condition: &'p Condition,
     preference: Preference,
-    most_cases: u32,
-    cases: u32,
+    max_cases: u32,
+    case_count: u32,
     /// The values of all variables so far.
     values: Vec<i64>,
 }
@@ -113,7 +115,7 @@ enum CaseOutcome {
     /// This model satisfies the original condition.
     Model(Model),
     /// The current values satisfy the conjunction.
-    Values,
+    Solved,
     /// The conjunction is unsatisfiable.
     Impossible,
     /// Some cases were skipped because the work limit was reached.
@@ -123,8 +125,8 @@ enum CaseOutcome {
 impl<'p> ModelSearch<'p> {
     fn new(problem: &'p Problem, condition: &'p Condition, preference: Preference, most_cases: u32) -> Self {
         let values =
-            (0..problem.variable_count()).map(|variable| preferred(variable as Variable, preference)).collect();
-        ModelSearch { problem, condition, preference, most_cases, cases: 0, values }
+            (0..problem.variable_count()).map(|variable| preferred_value(variable as Variable, preference)).collect();
+        ModelSearch { problem, condition, preference, max_cases: most_cases, case_count: 0, values }
     }
 
     fn start(&mut self) -> CaseOutcome {
@@ -133,48 +135,48 @@ impl<'p> ModelSearch<'p> {
             return CaseOutcome::Impossible;
         }
         match self.solve(conjunction) {
-            CaseOutcome::Values => self.model().map_or(CaseOutcome::Values, CaseOutcome::Model),
+            CaseOutcome::Solved => self.model().map_or(CaseOutcome::Solved, CaseOutcome::Model),
             outcome => outcome,
         }
     }
 
     fn model(&self) -> Option<Model> {
-        model(self.problem, self.condition, &self.values)
+        checked_model(self.problem, self.condition, &self.values)
     }
 
     /// Looks for values with which a conjunction holds.
     fn solve(&mut self, mut conjunction: Conjunction<'p>) -> CaseOutcome {
-        self.cases += 1;
-        if limits::exceeds!(self.cases, self.most_cases) {
+        self.case_count += 1;
+        if limits::exceeds!(self.case_count, self.max_cases) {
             return CaseOutcome::GaveUp;
         }
         if !prune(&mut conjunction, self.values.len()) {
             return CaseOutcome::Impossible;
         }
         let mut open = Vec::new();
-        for part in conjunction.parts(self.values.len()) {
+        for part in conjunction.independent_parts(self.values.len()) {
             let eliminated = eliminate(&part, &mut self.values, self.preference);
-            if eliminated == Eliminated::Impossible {
+            if eliminated == EliminationOutcome::Impossible {
                 return CaseOutcome::Impossible;
             }
-            let has_values = eliminated == Eliminated::Values;
+            let has_values = eliminated == EliminationOutcome::Solved;
             let is_broken =
                 |choice: &Alternatives<'_>| !choice.iter().any(|alternative| holds(alternative, &self.values));
-            if !has_values || part.choices.iter().any(is_broken) {
+            if !has_values || part.disjunctions.iter().any(is_broken) {
                 open.push((part, has_values));
             }
         }
         if open.is_empty() {
-            return CaseOutcome::Values;
+            return CaseOutcome::Solved;
         }
         // These values may violate the approximation of an operation and still satisfy the real condition.
         if let Some(model) = self.model() {
             return CaseOutcome::Model(model);
         }
-        let mut outcome = CaseOutcome::Values;
+        let mut outcome = CaseOutcome::Solved;
         for (part, has_values) in open {
-            match self.choose(part, has_values) {
-                CaseOutcome::Values => {}
+            match self.split_cases(part, has_values) {
+                CaseOutcome::Solved => {}
                 CaseOutcome::GaveUp => outcome = CaseOutcome::GaveUp,
                 decided @ (CaseOutcome::Model(_) | CaseOutcome::Impossible) => return decided,
             }
@@ -184,10 +186,10 @@ impl<'p> ModelSearch<'p> {
 
     /// Splits one disjunction into cases and tries each case. `has_values` is whether the current values satisfy the
     /// conjunction's linear constraints.
-    fn choose(&mut self, mut conjunction: Conjunction<'p>, has_values: bool) -> CaseOutcome {
+    fn split_cases(&mut self, mut conjunction: Conjunction<'p>, has_values: bool) -> CaseOutcome {
         let values = has_values.then_some(self.values.as_slice());
-        let Some(next) = next_choice(&conjunction.choices, values) else { return CaseOutcome::GaveUp };
-        let choice = conjunction.choices.swap_remove(next);
+        let Some(next) = next_disjunction(&conjunction.disjunctions, values) else { return CaseOutcome::GaveUp };
+        let choice = conjunction.disjunctions.swap_remove(next);
         let mut outcome = CaseOutcome::Impossible;
         for part in choice {
             let mut case = conjunction.clone();
@@ -197,9 +199,9 @@ impl<'p> ModelSearch<'p> {
             match self.solve(case) {
                 CaseOutcome::Impossible => {}
                 CaseOutcome::GaveUp => outcome = CaseOutcome::GaveUp,
-                success @ (CaseOutcome::Model(_) | CaseOutcome::Values) => return success,
+                success @ (CaseOutcome::Model(_) | CaseOutcome::Solved) => return success,
             }
-            if self.cases > self.most_cases {
+            if self.case_count > self.max_cases {
                 return CaseOutcome::GaveUp;
             }
         }
@@ -209,7 +211,7 @@ impl<'p> ModelSearch<'p> {
 
 /// Returns the index of the next disjunction to split into cases. This is the shortest disjunction that `values`
 /// violate, or the shortest of all if `values` is `None`.
-fn next_choice(choices: &[Alternatives<'_>], values: Option<&[i64]>) -> Option<usize> {
+fn next_disjunction(choices: &[Alternatives<'_>], values: Option<&[i64]>) -> Option<usize> {
     let is_broken =
         |choice: &[&LinearFormula]| values.is_some_and(|values| !choice.iter().any(|part| holds(part, values)));
     (0..choices.len()).min_by_key(|&index| (!is_broken(&choices[index]), choices[index].len()))

@@ -2,9 +2,9 @@
 //! their conjuncts, so few values need to change. Each step satisfies one violated conjunct, by the change that
 //! violates the fewest other conjuncts.
 
-use camfort_math::symbolic::{Atom, Condition, Relation, SymbolicVariable, Term, places_of, value_of};
+use camfort_math::symbolic::{Atom, Condition, Relation, SymbolicVariable, Term, collect_variables, evaluate_term};
 
-use super::answer::{Preference, preferred};
+use super::answer::{Preference, preferred_value};
 
 /// The maximum number of candidate value changes that one step of the local search tries.
 const MAX_CHANGES: usize = 12;
@@ -13,7 +13,7 @@ const MAX_CHANGES: usize = 12;
 const MAX_STEPS: usize = 12;
 
 /// The number of local search steps during which a variable that was just changed cannot be changed again.
-const KEPT: usize = 2;
+const TABU_STEPS: usize = 2;
 
 /// A value for each symbolic variable.
 #[derive(Debug, Default)]
@@ -22,20 +22,20 @@ pub(super) struct Valuation(Vec<i64>);
 impl Valuation {
     /// Returns the value of a variable. Unassigned variables have distinct default values.
     pub(super) fn value(&self, variable: SymbolicVariable) -> i64 {
-        self.0.get(variable.0 as usize).copied().unwrap_or_else(|| preferred(variable.0, Preference::Different))
+        self.0.get(variable.0 as usize).copied().unwrap_or_else(|| preferred_value(variable.0, Preference::Different))
     }
 
     /// Sets the value of a variable, and returns its previous value.
     pub(super) fn replace(&mut self, variable: SymbolicVariable, value: i64) -> i64 {
         while self.0.len() <= variable.0 as usize {
-            self.0.push(preferred(self.0.len() as u32, Preference::Different));
+            self.0.push(preferred_value(self.0.len() as u32, Preference::Different));
         }
         std::mem::replace(&mut self.0[variable.0 as usize], value)
     }
 
     /// Returns whether these values satisfy a condition.
     pub(super) fn holds(&self, condition: &Condition) -> bool {
-        condition.holds(&|variable| self.value(variable)) == Some(true)
+        condition.evaluate(&|variable| self.value(variable)) == Some(true)
     }
 
     /// Tries to change a few values so that all the conditions hold. Leaves the values unchanged on failure.
@@ -61,8 +61,9 @@ impl Valuation {
                 return None;
             }
             changes.clear();
-            self.changes(broken[0], &mut changes);
-            changes.retain(|(variable, _)| before.iter().rev().take(KEPT).all(|(changed, _)| changed != variable));
+            self.collect_changes(broken[0], &mut changes);
+            changes
+                .retain(|(variable, _)| before.iter().rev().take(TABU_STEPS).all(|(changed, _)| changed != variable));
             // Prefer the newest variables, because the fewest others depend on them.
             changes.sort_unstable_by(|left, right| right.cmp(left));
             changes.dedup();
@@ -91,25 +92,25 @@ impl Valuation {
     }
 
     /// Adds to `candidates` the pairs of a variable and a new value that may make `condition` true.
-    fn changes(&self, condition: &Condition, candidates: &mut Vec<(SymbolicVariable, i64)>) {
+    fn collect_changes(&self, condition: &Condition, candidates: &mut Vec<(SymbolicVariable, i64)>) {
         match condition {
             Condition::True | Condition::False => {}
             Condition::Logical(variable, value) => candidates.push((*variable, i64::from(*value))),
             Condition::Compare(relation, term) => {
-                if let Some(value) = value_of(term, &|variable| self.value(variable)) {
-                    self.changes_of_term(*relation, term, value, candidates);
+                if let Some(value) = evaluate_term(term, &|variable| self.value(variable)) {
+                    self.collect_term_changes(*relation, term, value, candidates);
                 }
             }
             Condition::All(parts) => {
-                parts.iter().filter(|part| !self.holds(part)).for_each(|part| self.changes(part, candidates));
+                parts.iter().filter(|part| !self.holds(part)).for_each(|part| self.collect_changes(part, candidates));
             }
-            Condition::Any(parts) => parts.iter().for_each(|part| self.changes(part, candidates)),
+            Condition::Any(parts) => parts.iter().for_each(|part| self.collect_changes(part, candidates)),
         }
     }
 
     /// Adds to `candidates` the pairs of a variable and a new value that may make a comparison of `term` with 0 true.
     /// `value` is the current value of `term`.
-    fn changes_of_term(
+    fn collect_term_changes(
         &self,
         relation: Relation,
         term: &Term,
@@ -119,14 +120,14 @@ impl Valuation {
         for (atom, factor) in term.terms() {
             match atom {
                 Atom::SymbolicVariable(variable) => {
-                    let delta = change_of(relation, value, factor);
+                    let delta = required_change(relation, value, factor);
                     let new =
                         delta.filter(|delta| *delta != 0).and_then(|delta| self.value(*variable).checked_add(delta));
                     candidates.extend(new.map(|new| (*variable, new)));
                 }
-                Atom::Applied(application) => {
+                Atom::Application(application) => {
                     let mut variables = Vec::new();
-                    application.operands.iter().for_each(|operand| places_of(operand, &mut variables));
+                    application.operands.iter().for_each(|operand| collect_variables(operand, &mut variables));
                     for variable in variables {
                         let new_values =
                             [self.value(variable).checked_sub(value), self.value(variable).checked_add(value)];
@@ -140,7 +141,7 @@ impl Valuation {
 
 /// Returns the amount to add to a variable so that a term satisfies its relation to 0. `value` is the current value of
 /// the term, and `factor` is the coefficient of the variable.
-fn change_of(relation: Relation, value: i64, factor: i64) -> Option<i64> {
+fn required_change(relation: Relation, value: i64, factor: i64) -> Option<i64> {
     match relation {
         Relation::NotNegative if value >= 0 => None,
         Relation::NotNegative => {

@@ -12,26 +12,26 @@ use super::answer::{Effort, Satisfiable};
 use crate::DecisionProcedure;
 
 /// The maximum number of cached answers.
-const MAX_KEPT: usize = 1 << 16;
+const MAX_SHARED_ANSWERS: usize = 1 << 16;
 
 /// The minimum number of comparisons in a cached condition. Smaller ones are faster to decide than to look up.
-const SMALLEST: usize = 12;
+const MIN_COMPARISONS: usize = 12;
 
 /// A cache of the condition solvers' answers, shared by all threads.
 #[derive(Debug, Default)]
 pub struct SharedAnswers {
-    kept: Mutex<FxHashMap<u128, Kept>>,
+    entries: Mutex<FxHashMap<u128, CacheEntry>>,
 }
 
 /// A cached solver answer, with the amount of work that it took to compute.
 #[derive(Debug)]
-struct Kept {
-    answer: KeptAnswer,
+struct CacheEntry {
+    answer: CachedAnswer,
     work: u32,
 }
 
 #[derive(Debug)]
-enum KeptAnswer {
+enum CachedAnswer {
     /// The condition is satisfiable with these values, listed in the order of the condition's variables.
     Model(Box<[i64]>),
     No,
@@ -42,26 +42,26 @@ enum KeptAnswer {
 pub struct AnswerKey {
     /// A hash of the condition that ignores the numbering of its variables. With 128 bits, a collision is less likely
     /// than a hardware failure.
-    key: u128,
+    hash: u128,
     /// The variables of the condition, in order.
-    places: Vec<SymbolicVariable>,
+    variables: Vec<SymbolicVariable>,
 }
 
 impl AnswerKey {
     /// Returns the key for a query, or `None` if the condition is too small to be worth caching.
     pub fn new(condition: &Condition, effort: Effort, procedure: DecisionProcedure) -> Option<Self> {
-        if condition.size() < SMALLEST {
+        if condition.size() < MIN_COMPARISONS {
             return None;
         }
         let mut variables = Vec::new();
-        condition.places(&mut variables);
+        condition.collect_variables(&mut variables);
         variables.sort_unstable();
         variables.dedup();
         let mut bytes = Vec::with_capacity(32 * condition.size());
         bytes.extend([effort as u8, procedure as u8]);
         write_condition(condition, &variables, &mut bytes);
         let key = XxHash3_128::oneshot(&bytes);
-        Some(AnswerKey { key, places: variables })
+        Some(AnswerKey { hash: key, variables })
     }
 }
 
@@ -69,43 +69,43 @@ impl SharedAnswers {
     /// Returns the cached answer to a query, and the work that it took.
     pub fn get(&self, question: &AnswerKey) -> Option<(Satisfiable, u32)> {
         let cache = self.lock();
-        let Kept { answer, work } = cache.get(&question.key)?;
+        let CacheEntry { answer, work } = cache.get(&question.hash)?;
         let answer = match answer {
-            KeptAnswer::Model(values) => {
-                let values = question.places.iter().copied().zip(values.iter().copied());
+            CachedAnswer::Model(values) => {
+                let values = question.variables.iter().copied().zip(values.iter().copied());
                 Satisfiable::Model(values.collect())
             }
-            KeptAnswer::No => Satisfiable::No,
-            KeptAnswer::Unknown => Satisfiable::Unknown,
+            CachedAnswer::No => Satisfiable::No,
+            CachedAnswer::Unknown => Satisfiable::Unknown,
         };
         Some((answer, *work))
     }
 
     /// Caches the answer to a query.
-    pub fn keep(&self, question: &AnswerKey, answer: &Satisfiable, work: u32) {
+    pub fn insert(&self, question: &AnswerKey, answer: &Satisfiable, work: u32) {
         let answer = match answer {
             Satisfiable::Model(model) => {
-                let values = question.places.iter().map(|variable| model.get(variable).copied().unwrap_or_default());
-                KeptAnswer::Model(values.collect())
+                let values = question.variables.iter().map(|variable| model.get(variable).copied().unwrap_or_default());
+                CachedAnswer::Model(values.collect())
             }
-            Satisfiable::No => KeptAnswer::No,
-            Satisfiable::Unknown => KeptAnswer::Unknown,
+            Satisfiable::No => CachedAnswer::No,
+            Satisfiable::Unknown => CachedAnswer::Unknown,
         };
         let mut cache = self.lock();
-        if cache.len() < MAX_KEPT {
-            cache.insert(question.key, Kept { answer, work });
+        if cache.len() < MAX_SHARED_ANSWERS {
+            cache.insert(question.hash, CacheEntry { answer, work });
         }
     }
 
     /// Locks the cache. Poisoning is ignored, because a panicking thread leaves only complete entries.
-    fn lock(&self) -> MutexGuard<'_, FxHashMap<u128, Kept>> {
-        self.kept.lock().unwrap_or_else(PoisonError::into_inner)
+    fn lock(&self) -> MutexGuard<'_, FxHashMap<u128, CacheEntry>> {
+        self.entries.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 /// The byte that ends a list of subconditions, atoms or operands in a serialised condition. No item begins with this
 /// byte.
-const END: u8 = u8::MAX;
+const END_OF_LIST: u8 = u8::MAX;
 
 /// Serialises a condition, with each variable replaced by its index in `variables`.
 fn write_condition(condition: &Condition, variables: &[SymbolicVariable], bytes: &mut Vec<u8>) {
@@ -118,12 +118,12 @@ fn write_condition(condition: &Condition, variables: &[SymbolicVariable], bytes:
         }
         Condition::Logical(variable, value) => {
             bytes.extend([3, u8::from(*value)]);
-            write_place(*variable, variables, bytes);
+            write_variable(*variable, variables, bytes);
         }
         Condition::All(parts) | Condition::Any(parts) => {
             bytes.extend([4, u8::from(matches!(condition, Condition::All(_)))]);
             parts.iter().for_each(|part| write_condition(part, variables, bytes));
-            bytes.push(END);
+            bytes.push(END_OF_LIST);
         }
     }
 }
@@ -133,19 +133,19 @@ fn write_term(term: &Term, variables: &[SymbolicVariable], bytes: &mut Vec<u8>) 
     bytes.extend(term.constant_term().to_le_bytes());
     for (atom, factor) in term.terms() {
         match atom {
-            Atom::SymbolicVariable(variable) => write_place(*variable, variables, bytes),
-            Atom::Applied(application) => {
+            Atom::SymbolicVariable(variable) => write_variable(*variable, variables, bytes),
+            Atom::Application(application) => {
                 bytes.extend([1, application.operation as u8]);
                 application.operands.iter().for_each(|operand| write_term(operand, variables, bytes));
-                bytes.push(END);
+                bytes.push(END_OF_LIST);
             }
         }
         bytes.extend(factor.to_le_bytes());
     }
-    bytes.push(END);
+    bytes.push(END_OF_LIST);
 }
 
-fn write_place(variable: SymbolicVariable, variables: &[SymbolicVariable], bytes: &mut Vec<u8>) {
+fn write_variable(variable: SymbolicVariable, variables: &[SymbolicVariable], bytes: &mut Vec<u8>) {
     bytes.push(0);
     bytes.extend((variables.partition_point(|candidate| *candidate < variable) as u32).to_le_bytes());
 }

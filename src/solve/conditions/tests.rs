@@ -1,30 +1,31 @@
 //! Compares the native decision procedure and Z3 with each other, and with exhaustive search over small values.
 
 use camfort_math::symbolic::{
-    Relation, SymbolicVariable, Term, constant, maximum, minimum, modulo, place_term, product, quotient, remainder,
+    Relation, SymbolicVariable, Term, constant, maximum, minimum, modulo, product, quotient, remainder, variable_term,
 };
 use proptest::prelude::*;
 
 use super::*;
 
 /// The number of variables in random conditions.
-const PLACES: u32 = 3;
+const VARIABLE_COUNT: u32 = 3;
 
 /// The values that the exhaustive search tries for each variable.
 const VALUES: std::ops::RangeInclusive<i64> = -4..=8;
 
-fn linear() -> impl Strategy<Value = Term> {
-    let terms = prop::collection::vec((0..PLACES, -3..4_i64), 0..4);
+fn linear_terms() -> impl Strategy<Value = Term> {
+    let terms = prop::collection::vec((0..VARIABLE_COUNT, -3..4_i64), 0..4);
     (terms, -6..7_i64).prop_map(|(terms, number)| {
         terms.iter().fold(constant(number), |sum, &(variable, factor)| {
-            sum.checked_add_multiple(&place_term(SymbolicVariable(variable)), factor).expect("small")
+            sum.checked_add_multiple(&variable_term(SymbolicVariable(variable)), factor).expect("small")
         })
     })
 }
 
 fn terms() -> impl Strategy<Value = Term> {
-    let operation =
-        (0..7_u8, linear(), linear(), 1..5_i64).prop_filter_map("defined", |(kind, left, right, divisor)| match kind {
+    let operation = (0..7_u8, linear_terms(), linear_terms(), 1..5_i64).prop_filter_map(
+        "defined",
+        |(kind, left, right, divisor)| match kind {
             0 => product(&left, &right),
             1 => quotient(&left, &constant(divisor)),
             2 => remainder(&left, &constant(divisor)),
@@ -32,15 +33,16 @@ fn terms() -> impl Strategy<Value = Term> {
             4 => maximum(vec![left, right]),
             5 => minimum(vec![left, right]),
             _ => remainder(&left, &right),
-        });
-    prop_oneof![3 => linear(), 1 => operation]
+        },
+    );
+    prop_oneof![3 => linear_terms(), 1 => operation]
 }
 
 fn conditions() -> impl Strategy<Value = Condition> {
     let relation = prop_oneof![Just(Relation::NotNegative), Just(Relation::Zero), Just(Relation::NotZero)];
     let leaf = prop_oneof![
         4 => (relation, terms()).prop_map(|(relation, term)| Condition::compare(relation, term)),
-        1 => (PLACES..PLACES + 2, any::<bool>()).prop_map(|(variable, value)| Condition::Logical(SymbolicVariable(variable), value)),
+        1 => (VARIABLE_COUNT..VARIABLE_COUNT + 2, any::<bool>()).prop_map(|(variable, value)| Condition::Logical(SymbolicVariable(variable), value)),
     ];
     leaf.prop_recursive(3, 16, 4, |inner| {
         prop_oneof![
@@ -60,7 +62,7 @@ fn holds_somewhere(condition: &Condition) -> bool {
                 truths().any(|p| {
                     truths().any(|q| {
                         let assignment = [a, b, c, p, q];
-                        condition.holds(&|variable| assignment[variable.0 as usize]) == Some(true)
+                        condition.evaluate(&|variable| assignment[variable.0 as usize]) == Some(true)
                     })
                 })
             })
@@ -84,7 +86,7 @@ proptest! {
                 Satisfiable::No => prop_assert!(!expected, "it holds somewhere"),
                 Satisfiable::Model(model) => {
                     let value = |variable: SymbolicVariable| model.get(&variable).copied().unwrap_or(0);
-                    prop_assert_eq!(condition.holds(&value), Some(true));
+                    prop_assert_eq!(condition.evaluate(&value), Some(true));
                 }
                 Satisfiable::Unknown => {}
             }
@@ -95,7 +97,7 @@ proptest! {
 
 /// Renumbers the variables of a condition, preserving their order.
 fn renumbered(condition: &Condition, offset: u32) -> Condition {
-    condition.substitute(&|variable| Some(place_term(SymbolicVariable(variable.0 * 3 + offset)))).expect("small")
+    condition.substitute(&|variable| Some(variable_term(SymbolicVariable(variable.0 * 3 + offset)))).expect("small")
 }
 
 proptest! {
@@ -114,7 +116,7 @@ proptest! {
             match (&first, &answer) {
                 (Satisfiable::Model(_), Satisfiable::Model(model)) => {
                     let value = |variable: SymbolicVariable| model.get(&variable).copied().unwrap_or(0);
-                    prop_assert_eq!(renumbered_condition.holds(&value), Some(true));
+                    prop_assert_eq!(renumbered_condition.evaluate(&value), Some(true));
                 }
                 (first, answer) => prop_assert_eq!(first, answer),
             }
@@ -128,7 +130,7 @@ proptest! {
             values.replace(variable, value);
         }
         if values.repair(&condition.conjuncts().iter().collect::<Vec<_>>()) {
-            prop_assert_eq!(condition.holds(&|variable| values.value(variable)), Some(true));
+            prop_assert_eq!(condition.evaluate(&|variable| values.value(variable)), Some(true));
         } else {
             prop_assert_eq!([0, 1, 2, 3, 4].map(|variable| values.value(SymbolicVariable(variable))), initial_values);
         }
@@ -137,7 +139,7 @@ proptest! {
 
 #[test]
 fn bounds_queries_are_decided_natively() {
-    let variable = |number: u32| place_term(SymbolicVariable(number));
+    let variable = |number: u32| variable_term(SymbolicVariable(number));
     let (n, m, i) = (variable(0), variable(1), variable(2));
     let at_most = |left: &Term, right: &Term| Condition::at_most(left, right).expect("small");
     let mut solver = ConditionSolver::new(DecisionProcedure::Native, Arc::default());

@@ -8,15 +8,15 @@ use ::z3::{Params, SatResult};
 use camfort_math::symbolic::Condition;
 use camfort_source::limits;
 
-use super::answer::{Satisfiable, model};
+use super::answer::{Satisfiable, checked_model};
 use super::linear::{LinearFormula, Problem, Row};
-use crate::z3::require_room;
+use crate::z3::require_headroom;
 
 /// The resource limit of one query, in Z3's own unit. Reaching the limit takes a few milliseconds.
 const RESOURCES: u32 = 8_000;
 
 /// The stack size of the querying thread, in bytes. It equals the stack that Z3 has as a standalone program.
-const STACK: usize = 8 << 20;
+const STACK_SIZE: usize = 8 << 20;
 
 /// Decides whether a condition is satisfiable. `problem` is its linearisation.
 ///
@@ -24,21 +24,21 @@ const STACK: usize = 8 << 20;
 /// scheduling. A context belongs to a thread, so each query runs on a new thread.
 pub(super) fn decide(problem: &Problem, condition: &Condition) -> Satisfiable {
     let solve = || decide_in_this_context(problem, condition);
-    thread::scope(|scope| match thread::Builder::new().stack_size(STACK).spawn_scoped(scope, solve) {
+    thread::scope(|scope| match thread::Builder::new().stack_size(STACK_SIZE).spawn_scoped(scope, solve) {
         Ok(solver_thread) => solver_thread.join().unwrap_or_else(|reason| panic::resume_unwind(reason)),
         Err(_) => solve(),
     })
 }
 
 fn decide_in_this_context(problem: &Problem, condition: &Condition) -> Satisfiable {
-    require_room();
+    require_headroom();
     let variables: Vec<Int> = (0..problem.variable_count()).map(|variable| Int::new_const(variable as u32)).collect();
     let solver = ::z3::Solver::new_for_logic("QF_LIA").unwrap_or_default();
     let mut limit = Params::new();
     limit.set_u32("rlimit", RESOURCES);
     solver.set_params(&limit);
     for formula in &problem.formulas {
-        solver.assert(encoded(formula, &variables));
+        solver.assert(encode_formula(formula, &variables));
     }
     match solver.check() {
         SatResult::Unsat => Satisfiable::No,
@@ -50,23 +50,24 @@ fn decide_in_this_context(problem: &Problem, condition: &Condition) -> Satisfiab
             let z3_model = solver.get_model();
             let value = |variable: &Int| z3_model.as_ref()?.eval(variable, true)?.as_i64();
             let values = variables.iter().map(value).collect::<Option<Vec<i64>>>();
-            let model = values.and_then(|values| model(problem, condition, &values));
+            let model = values.and_then(|values| checked_model(problem, condition, &values));
             model.map_or(Satisfiable::Unknown, Satisfiable::Model)
         }
     }
 }
 
-fn encoded(formula: &LinearFormula, variables: &[Int]) -> Bool {
-    let encode_all = |parts: &[LinearFormula]| parts.iter().map(|part| encoded(part, variables)).collect::<Vec<Bool>>();
+fn encode_formula(formula: &LinearFormula, variables: &[Int]) -> Bool {
+    let encode_all =
+        |parts: &[LinearFormula]| parts.iter().map(|part| encode_formula(part, variables)).collect::<Vec<Bool>>();
     match formula {
         LinearFormula::All(parts) => Bool::and(&encode_all(parts)),
         LinearFormula::Any(parts) => Bool::or(&encode_all(parts)),
-        LinearFormula::NotNegative(row) => encoded_row(row, variables).ge(Int::from_i64(0)),
-        LinearFormula::Zero(row) => encoded_row(row, variables).eq(Int::from_i64(0)),
+        LinearFormula::NotNegative(row) => encode_row(row, variables).ge(Int::from_i64(0)),
+        LinearFormula::Zero(row) => encode_row(row, variables).eq(Int::from_i64(0)),
     }
 }
 
-fn encoded_row(row: &Row, variables: &[Int]) -> Int {
+fn encode_row(row: &Row, variables: &[Int]) -> Int {
     let products = row.terms().map(|(&variable, factor)| {
         let variable = variables[variable as usize].clone();
         if factor == 1 { variable } else { Int::mul(&[Int::from_i64(factor), variable]) }

@@ -37,7 +37,7 @@ impl Prescanner<'_> {
             return line;
         }
         let begins_so = first_nonblank(&line).is_some_and(|first| line[first..].starts_with(b"/*"));
-        if !self.preprocessor.is_used && !begins_so {
+        if !self.preprocessor.is_preprocessed && !begins_so {
             return line;
         }
         let mut quote = match self.cooker.context {
@@ -83,16 +83,16 @@ impl Prescanner<'_> {
         let is_lost = first_nonblank(line).is_some() && !self.begins_as_comment(line);
         if is_lost {
             let reason = "The preprocessor joins this line to the comment above it, which ends in a backslash";
-            self.preprocessor_note(Span::new(offset, offset + line.len() as u32), reason.to_owned());
+            self.report_preprocessor_problem(Span::new(offset, offset + line.len() as u32), reason.to_owned());
         }
         is_lost
     }
 
     /// Removes a trailing backslash from a line of code and returns whether there was a backslash. The next line then
     /// continues this line directly, whatever its columns.
-    pub(crate) fn splice<'l>(&self, text: &'l [u8]) -> (&'l [u8], bool) {
+    pub(crate) fn strip_splice<'l>(&self, text: &'l [u8]) -> (&'l [u8], bool) {
         match text.strip_suffix(b"\\") {
-            Some(head) if self.preprocessor.is_used => (head, true),
+            Some(head) if self.preprocessor.is_preprocessed => (head, true),
             _ => (text, false),
         }
     }

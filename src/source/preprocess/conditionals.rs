@@ -8,7 +8,7 @@ use crate::prescanned::{SourceForm, SourceNote};
 use crate::span::Span;
 
 /// The number of columns before the statement field of a fixed-form line.
-const STATEMENT_FIELD: usize = 6;
+const STATEMENT_FIELD_START: usize = 6;
 
 /// A preprocessor conditional whose `#endif` has not been reached yet.
 pub(crate) struct Conditional {
@@ -17,7 +17,7 @@ pub(crate) struct Conditional {
     /// Whether the enclosing lines are active.
     parent_active: bool,
     /// Whether one of the conditional's branches has already been active.
-    taken: bool,
+    has_taken_branch: bool,
     active: bool,
     /// Whether no `#elif` or `#else` has been seen.
     is_first_branch: bool,
@@ -44,7 +44,7 @@ pub(super) fn is_character_constant(line: &[u8]) -> bool {
 impl Prescanner<'_> {
     /// Processes a directive if it is a conditional such as `#if` or `#endif`, and returns whether it was. `next_line`
     /// is the offset of the line after the directive.
-    pub(super) fn conditional(&mut self, name: &[u8], rest: &[u8], span: Span, next_line: u32) -> bool {
+    pub(super) fn process_conditional(&mut self, name: &[u8], rest: &[u8], span: Span, next_line: u32) -> bool {
         let was_skipping = self.preprocessor.is_skipping();
         match name {
             b"if" | b"ifdef" | b"ifndef" => {
@@ -52,7 +52,7 @@ impl Prescanner<'_> {
                 self.preprocessor.conditionals.push(Conditional {
                     span,
                     parent_active: !was_skipping,
-                    taken: is_true,
+                    has_taken_branch: is_true,
                     active: is_true,
                     is_first_branch: true,
                     has_else: false,
@@ -65,7 +65,7 @@ impl Prescanner<'_> {
                 {
                     self.preprocessor.closed_conditionals.push(Span::new(closed.span.start, span.end));
                 } else {
-                    self.unbalanced(span, "#endif without #if");
+                    self.report_unbalanced(span, "#endif without #if");
                 }
             }
             _ => return false,
@@ -74,7 +74,7 @@ impl Prescanner<'_> {
             (false, true) => self.preprocessor.inactive_from = Some(next_line),
             (true, false) => self.close_inactive(span.start),
             // The next branch is inactive too, but the directive between the two belongs to neither.
-            (true, true) if self.is_branch_of_program(name) => {
+            (true, true) if self.begins_reachable_branch(name) => {
                 self.close_inactive(span.start);
                 self.preprocessor.inactive_from = Some(next_line);
             }
@@ -85,37 +85,38 @@ impl Prescanner<'_> {
 
     /// Handles a line that holds only a character constant and lies inside an `#if` branch. Returns false for any other
     /// line. Such a line is not a statement. It is meant to stop the compiler with a message, like `#error`.
-    pub(super) fn stops_compiler(&mut self, line: &[u8], offset: u32) -> bool {
+    pub(super) fn process_compiler_stop(&mut self, line: &[u8], offset: u32) -> bool {
         let Some(conditional) = self.preprocessor.conditionals.last() else { return false };
         let text = line.trim_ascii();
         let column = line.len() - line.trim_ascii_start().len();
         let begins_statement = match self.form {
-            SourceForm::Fixed => column >= STATEMENT_FIELD,
+            SourceForm::Fixed => column >= STATEMENT_FIELD_START,
             SourceForm::Free => !self.cooker.is_open(),
         };
         if !is_character_constant(text) || !begins_statement {
             return false;
         }
         let message = String::from_utf8_lossy(text).into_owned();
-        let reason = match self.missing_name(conditional) {
+        let reason = match self.disabling_macro(conditional) {
             Some(name) => format!("Compilation fails unless '{name}' is defined (-D {name}): {message}"),
             None => format!("Compilation fails here: {message}"),
         };
         let start = offset + column as u32;
-        self.preprocessor_note(Span::new(start, start + text.len() as u32), reason);
+        self.report_preprocessor_problem(Span::new(start, start + text.len() as u32), reason);
         true
     }
 
     /// Returns whether a definition in the current branch gives a macro a default value, as `#define NX 36` does after
     /// `#ifndef NX`.
     pub(super) fn is_default_definition(&self, definition: &Macro) -> bool {
-        let tested_macro = self.preprocessor.conditionals.last().and_then(|conditional| self.missing_name(conditional));
+        let tested_macro =
+            self.preprocessor.conditionals.last().and_then(|conditional| self.disabling_macro(conditional));
         !definition.body.is_empty() && tested_macro.is_some_and(|name| name.as_bytes() == definition.name)
     }
 
     /// Returns the macro whose definition would disable the current branch, if that is obvious: X in `#ifndef X`, `#if
     /// !defined(X)`, and the `#else` of `#ifdef X` and `#if defined(X)`.
-    fn missing_name(&self, conditional: &Conditional) -> Option<String> {
+    fn disabling_macro(&self, conditional: &Conditional) -> Option<String> {
         let text = self.texts.iter().rev().find(|text| text.base <= conditional.span.start)?;
         let (start, end) = (conditional.span.start - text.base, conditional.span.end - text.base);
         let directive = text.bytes.get(start as usize..end as usize)?.trim_ascii_start().strip_prefix(b"#")?;
@@ -137,7 +138,7 @@ impl Prescanner<'_> {
         while self.preprocessor.conditionals.len() > frame.conditionals_before
             && let Some(conditional) = self.preprocessor.conditionals.pop()
         {
-            self.unbalanced(conditional.span, "#if without #endif");
+            self.report_unbalanced(conditional.span, "#if without #endif");
         }
         if was_skipping && !self.preprocessor.is_skipping() {
             self.close_inactive(end);
@@ -150,7 +151,7 @@ impl Prescanner<'_> {
     }
 
     /// Returns whether a directive begins a branch of a conditional that is itself in active code.
-    fn is_branch_of_program(&self, name: &[u8]) -> bool {
+    fn begins_reachable_branch(&self, name: &[u8]) -> bool {
         matches!(name, b"elif" | b"else")
             && self.preprocessor.conditionals.last().is_some_and(|last| last.parent_active)
     }
@@ -158,18 +159,18 @@ impl Prescanner<'_> {
     fn next_branch(&mut self, name: &[u8], rest: &[u8], span: Span) {
         if !self.has_open_conditional() {
             let reason = if name == b"else" { "#else without #if" } else { "#elif without #if" };
-            return self.unbalanced(span, reason);
+            return self.report_unbalanced(span, reason);
         }
         let Some(last) = self.preprocessor.conditionals.last() else { return };
-        let (has_else, may_be_active) = (last.has_else, last.parent_active && !last.taken);
+        let (has_else, may_be_active) = (last.has_else, last.parent_active && !last.has_taken_branch);
         if has_else {
-            self.unbalanced(span, "Branch after #else");
+            self.report_unbalanced(span, "Branch after #else");
         }
         let is_active = may_be_active && !has_else && (name == b"else" || self.condition_holds(b"if", rest, span));
         if let Some(last) = self.preprocessor.conditionals.last_mut() {
             last.active = is_active;
             last.is_first_branch = false;
-            last.taken |= is_active;
+            last.has_taken_branch |= is_active;
             last.has_else |= name == b"else";
         }
     }
@@ -178,7 +179,7 @@ impl Prescanner<'_> {
         if name == b"if" {
             let value = evaluate(rest, &mut self.preprocessor.macros);
             return value.unwrap_or_else(|reason| {
-                self.preprocessor_note(span, reason);
+                self.report_preprocessor_problem(span, reason);
                 0
             }) != 0;
         }
@@ -190,11 +191,11 @@ impl Prescanner<'_> {
         if let Some(start) = self.preprocessor.inactive_from.take()
             && start < end
         {
-            self.preprocessor.inactive.push(Span::new(start, end));
+            self.preprocessor.inactive_spans.push(Span::new(start, end));
         }
     }
 
-    fn unbalanced(&mut self, span: Span, reason: &str) {
+    fn report_unbalanced(&mut self, span: Span, reason: &str) {
         self.notes.add(span, SourceNote::UnbalancedConditional { reason: reason.to_owned() });
     }
 }

@@ -1,9 +1,9 @@
 //! Macro expansion.
 //!
 //! A macro is not expanded inside its own expansion. The expanded text is rescanned with that macro and the enclosing
-//! macros hidden. A name that is encountered while hidden gets a [`HIDDEN`] mark and is never expanded afterwards.
-//! [`USE_LIMIT`] limits the size of one expansion, a budget in the macro table (its *fuel*) limits the total for a
-//! file, and [`DEPTH_LIMIT`] limits nesting.
+//! macros hidden. A name that is encountered while hidden gets a [`NO_EXPAND_MARKER`] mark and is never expanded afterwards.
+//! [`MAX_EXPANSION_BYTES`] limits the size of one expansion, a budget in the macro table (its *fuel*) limits the total for a
+//! file, and [`MAX_DEPTH`] limits nesting.
 
 use std::rc::Rc;
 
@@ -12,11 +12,11 @@ use super::macros::{BodyPiece, Macro, MacroTable, trim};
 use crate::classes::first_nonblank;
 
 /// The maximum size of one macro expansion in bytes.
-const USE_LIMIT: usize = 1 << 16;
+const MAX_EXPANSION_BYTES: usize = 1 << 16;
 /// The maximum nesting depth of macro uses.
-const DEPTH_LIMIT: usize = 100;
+const MAX_DEPTH: usize = 100;
 /// The marker byte that precedes a macro name which must not be expanded again.
-const HIDDEN: u8 = 0x01;
+const NO_EXPAND_MARKER: u8 = 0x01;
 
 /// The reason why a macro use cannot be expanded.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -44,7 +44,7 @@ pub(super) enum ListEnd {
     /// The list ends just before this index.
     Before(usize),
     /// The list does not end in this text, but may end on a later line.
-    Further,
+    Later,
     /// There is no argument list.
     Missing,
 }
@@ -54,7 +54,7 @@ impl ArgumentScan {
     pub(super) fn read(&mut self, text: &[u8]) -> ListEnd {
         let mut position = 0;
         if self.depth == 0 {
-            let Some(skip) = first_nonblank(text) else { return ListEnd::Further };
+            let Some(skip) = first_nonblank(text) else { return ListEnd::Later };
             if text[skip] != b'(' {
                 return ListEnd::Missing;
             }
@@ -66,34 +66,34 @@ impl ArgumentScan {
                 b')' => self.depth -= 1,
                 _ => {}
             }
-            position = token(text, position).1;
+            position = token_at(text, position).1;
             if self.depth == 0 {
                 return ListEnd::Before(position);
             }
         }
-        ListEnd::Further
+        ListEnd::Later
     }
 }
 
 /// The result of expanding the macros in a piece of text.
-struct Expanded {
+struct ExpandedText {
     text: Vec<u8>,
     /// If the text ends inside the arguments of a function-like macro, the index of that macro's name.
-    open: Option<usize>,
+    unclosed_call: Option<usize>,
 }
 
 /// The expansion of a macro use.
 struct ExpandedUse {
     /// The expanded text. Its `open` field is set only if the expansion ends inside the arguments of a macro call, and
     /// the text after the macro use does not complete those arguments.
-    expanded: Expanded,
+    expanded: ExpandedText,
     /// The index in the original text after the macro's arguments.
-    after: usize,
+    arguments_end: usize,
 }
 
 /// The kind of a token.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Token {
+pub(super) enum TokenKind {
     Name,
     /// A number, a character constant, or a name that must not be expanded.
     Opaque,
@@ -101,17 +101,17 @@ pub(super) enum Token {
 }
 
 /// Returns the token at an index, and the index after it.
-pub(super) fn token(text: &[u8], position: usize) -> (Token, usize) {
+pub(super) fn token_at(text: &[u8], position: usize) -> (TokenKind, usize) {
     let rest = &text[position..];
     match rest[0] {
         quote @ (b'\'' | b'"') => {
             let length = memchr::memchr(quote, &rest[1..]).map_or(rest.len(), |length| length + 2);
-            (Token::Opaque, position + length)
+            (TokenKind::Opaque, position + length)
         }
-        b'0'..=b'9' => (Token::Opaque, position + hollerith_extent(rest).unwrap_or_else(|| word_length(rest))),
-        HIDDEN => (Token::Opaque, position + 1 + word_length(&rest[1..])),
-        byte if is_word_byte(byte) => (Token::Name, position + word_length(rest)),
-        _ => (Token::Other, position + 1),
+        b'0'..=b'9' => (TokenKind::Opaque, position + hollerith_extent(rest).unwrap_or_else(|| word_length(rest))),
+        NO_EXPAND_MARKER => (TokenKind::Opaque, position + 1 + word_length(&rest[1..])),
+        byte if is_word_byte(byte) => (TokenKind::Name, position + word_length(rest)),
+        _ => (TokenKind::Other, position + 1),
     }
 }
 
@@ -137,13 +137,17 @@ pub(super) fn unquoted_name(text: &[u8]) -> Option<&[u8]> {
 impl MacroTable {
     /// Expands all macros in `text`.
     pub(super) fn expand_text(&mut self, text: &[u8]) -> Result<Vec<u8>, ExpansionError> {
-        let mut expansion =
-            MacroExpansion { table: self, hidden: Vec::new(), depth: 0, left: USE_LIMIT.min(self.fuel) };
-        let limit = expansion.left;
+        let mut expansion = MacroExpansion {
+            table: self,
+            in_progress: Vec::new(),
+            depth: 0,
+            remaining_bytes: MAX_EXPANSION_BYTES.min(self.fuel),
+        };
+        let limit = expansion.remaining_bytes;
         let expanded = expansion.expand(text);
-        let spent_fuel = limit - expansion.left;
+        let spent_fuel = limit - expansion.remaining_bytes;
         self.fuel = self.fuel.saturating_sub(spent_fuel);
-        expanded.map(|expanded| without_marks(expanded.text))
+        expanded.map(|expanded| without_markers(expanded.text))
     }
 
     /// Expands the macro whose name ends at `name_end`, and returns the result with the index after its arguments. If
@@ -155,53 +159,58 @@ impl MacroTable {
         name_end: usize,
         may_go_on: bool,
     ) -> Result<(Vec<u8>, usize), ExpansionError> {
-        let mut expansion =
-            MacroExpansion { table: self, hidden: Vec::new(), depth: 0, left: USE_LIMIT.min(self.fuel) };
-        let limit = expansion.left;
+        let mut expansion = MacroExpansion {
+            table: self,
+            in_progress: Vec::new(),
+            depth: 0,
+            remaining_bytes: MAX_EXPANSION_BYTES.min(self.fuel),
+        };
+        let limit = expansion.remaining_bytes;
         let expanded = expansion.expand_use(definition, text, name_end);
-        let spent_fuel = limit - expansion.left;
+        let spent_fuel = limit - expansion.remaining_bytes;
         self.fuel = self.fuel.saturating_sub(spent_fuel);
-        let ExpandedUse { expanded: Expanded { text: expanded, open }, after } = expanded?;
+        let ExpandedUse { expanded: ExpandedText { text: expanded, unclosed_call: open }, arguments_end: after } =
+            expanded?;
         if let Some(name) = open.filter(|_| may_go_on) {
             let mut list = ArgumentScan::default();
             let list_start = name + word_length(&expanded[name..]);
-            if list.read(&expanded[list_start..]) == ListEnd::Further && list.read(&text[after..]) == ListEnd::Further {
+            if list.read(&expanded[list_start..]) == ListEnd::Later && list.read(&text[after..]) == ListEnd::Later {
                 return Err(ExpansionError::Incomplete(list));
             }
         }
-        Ok((without_marks(expanded), after))
+        Ok((without_markers(expanded), after))
     }
 }
 
-fn without_marks(mut text: Vec<u8>) -> Vec<u8> {
-    text.retain(|&byte| byte != HIDDEN);
+fn without_markers(mut text: Vec<u8>) -> Vec<u8> {
+    text.retain(|&byte| byte != NO_EXPAND_MARKER);
     text
 }
 
 struct MacroExpansion<'t> {
     table: &'t MacroTable,
     /// The macros that are being expanded.
-    hidden: Vec<Rc<Macro>>,
+    in_progress: Vec<Rc<Macro>>,
     /// The nesting depth of arguments and expansions.
     depth: usize,
     /// The number of bytes that may still be read and produced for this use.
-    left: usize,
+    remaining_bytes: usize,
 }
 
 impl MacroExpansion<'_> {
     fn spend(&mut self, bytes: usize) -> Result<(), ExpansionError> {
-        let has_enough_fuel = self.left > bytes;
-        self.left = self.left.saturating_sub(bytes + 1);
+        let has_enough_fuel = self.remaining_bytes > bytes;
+        self.remaining_bytes = self.remaining_bytes.saturating_sub(bytes + 1);
         if has_enough_fuel { Ok(()) } else { Err(ExpansionError::TooLarge) }
     }
 
-    fn is_hidden(&self, definition: &Macro) -> bool {
-        self.hidden.iter().any(|hidden| hidden.name == definition.name)
+    fn is_in_progress(&self, definition: &Macro) -> bool {
+        self.in_progress.iter().any(|hidden| hidden.name == definition.name)
     }
 
-    fn expand(&mut self, text: &[u8]) -> Result<Expanded, ExpansionError> {
+    fn expand(&mut self, text: &[u8]) -> Result<ExpandedText, ExpansionError> {
         self.spend(text.len())?;
-        if self.depth >= DEPTH_LIMIT {
+        if self.depth >= MAX_DEPTH {
             return Err(ExpansionError::TooLarge);
         }
         self.depth += 1;
@@ -209,24 +218,24 @@ impl MacroExpansion<'_> {
         let mut open = None;
         let mut position = 0;
         while position < text.len() {
-            let (kind, end) = token(text, position);
+            let (kind, end) = token_at(text, position);
             let word = &text[position..end];
             position = end;
-            let definition = if kind == Token::Name { self.table.get(word) } else { None };
+            let definition = if kind == TokenKind::Name { self.table.get(word) } else { None };
             let Some(definition) = definition else {
                 out.extend_from_slice(word);
                 continue;
             };
-            if self.is_hidden(&definition) {
-                out.push(HIDDEN);
+            if self.is_in_progress(&definition) {
+                out.push(NO_EXPAND_MARKER);
                 out.extend_from_slice(word);
                 continue;
             }
             match self.expand_use(&definition, text, end) {
                 Ok(macro_use) => {
-                    open = open.or(macro_use.expanded.open.map(|name| out.len() + name));
+                    open = open.or(macro_use.expanded.unclosed_call.map(|name| out.len() + name));
                     out.extend_from_slice(&macro_use.expanded.text);
-                    position = macro_use.after;
+                    position = macro_use.arguments_end;
                 }
                 Err(ExpansionError::TooLarge) => return Err(ExpansionError::TooLarge),
                 Err(failure) => {
@@ -238,7 +247,7 @@ impl MacroExpansion<'_> {
             }
         }
         self.depth -= 1;
-        Ok(Expanded { text: out, open })
+        Ok(ExpandedText { text: out, unclosed_call: open })
     }
 
     /// Like [`MacroTable::expand_use`]. If the expansion ends inside the argument list of another macro, that macro
@@ -249,22 +258,25 @@ impl MacroExpansion<'_> {
         text: &[u8],
         name_end: usize,
     ) -> Result<ExpandedUse, ExpansionError> {
-        let (mut replaced, mut after) = self.replace(definition, text, name_end)?;
+        let (mut replaced, mut after) = self.substitute_arguments(definition, text, name_end)?;
         let mut definition = Rc::clone(definition);
         let mut out = Vec::new();
         loop {
-            self.hidden.push(definition);
+            self.in_progress.push(definition);
             let expanded = self.expand(&replaced);
-            self.hidden.pop();
-            let Expanded { text: mut expanded, open } = expanded?;
+            self.in_progress.pop();
+            let ExpandedText { text: mut expanded, unclosed_call: open } = expanded?;
             let Some(name) = open else {
                 out.append(&mut expanded);
-                return Ok(ExpandedUse { expanded: Expanded { text: out, open: None }, after });
+                return Ok(ExpandedUse {
+                    expanded: ExpandedText { text: out, unclosed_call: None },
+                    arguments_end: after,
+                });
             };
             let name_end = name + word_length(&expanded[name..]);
             let mut list = ArgumentScan::default();
             let end = match list.read(&expanded[name_end..]) {
-                ListEnd::Further => list.read(&text[after..]),
+                ListEnd::Later => list.read(&text[after..]),
                 // The expansion after the name has changed where constants end.
                 ListEnd::Before(_) | ListEnd::Missing => ListEnd::Missing,
             };
@@ -273,7 +285,7 @@ impl MacroExpansion<'_> {
                 (ListEnd::Before(length), Some(function)) => {
                     self.spend(length)?;
                     let call = [&expanded[name..], &text[after..after + length]].concat();
-                    match self.replace(&function, &call, name_end - name) {
+                    match self.substitute_arguments(&function, &call, name_end - name) {
                         Ok((next, _)) => Some((next, function, length)),
                         Err(ExpansionError::TooLarge) => return Err(ExpansionError::TooLarge),
                         // The name stays as it is.
@@ -283,9 +295,12 @@ impl MacroExpansion<'_> {
                 _ => None,
             };
             let Some((next, function, length)) = next else {
-                let open = (end == ListEnd::Further).then_some(out.len() + name);
+                let open = (end == ListEnd::Later).then_some(out.len() + name);
                 out.append(&mut expanded);
-                return Ok(ExpandedUse { expanded: Expanded { text: out, open }, after });
+                return Ok(ExpandedUse {
+                    expanded: ExpandedText { text: out, unclosed_call: open },
+                    arguments_end: after,
+                });
             };
             expanded.truncate(name);
             out.append(&mut expanded);
@@ -296,13 +311,13 @@ impl MacroExpansion<'_> {
 
     /// Substitutes a macro's arguments into its body, without expanding the result again. Also returns the index after
     /// the argument list.
-    fn replace(
+    fn substitute_arguments(
         &mut self,
         definition: &Macro,
         text: &[u8],
         name_end: usize,
     ) -> Result<(Vec<u8>, usize), ExpansionError> {
-        let Some(parameters) = definition.parameters else {
+        let Some(parameters) = definition.parameter_count else {
             let mut out = Vec::new();
             for part in &definition.body {
                 if let BodyPiece::Text(text) = part {
@@ -311,13 +326,13 @@ impl MacroExpansion<'_> {
             }
             return Ok((out, name_end));
         };
-        let window = &text[..text.len().min(name_end + self.left)];
-        let argument_list = arguments(window, name_end);
+        let window = &text[..text.len().min(name_end + self.remaining_bytes)];
+        let argument_list = split_arguments(window, name_end);
         let read = argument_list.as_ref().map_or(window.len(), |(_, end)| *end) - name_end;
         match argument_list {
             Err(ExpansionError::NotACall) => {}
             Err(_) if window.len() < text.len() => {
-                self.left = 0;
+                self.remaining_bytes = 0;
                 return Err(ExpansionError::TooLarge);
             }
             _ => self.spend(read)?,
@@ -344,7 +359,7 @@ impl MacroExpansion<'_> {
             match part {
                 BodyPiece::Text(text) => out.extend_from_slice(text),
                 BodyPiece::Verbatim(index) => out.extend_from_slice(arguments[*index]),
-                BodyPiece::Quoted(index) => out.extend(quoted(arguments[*index])),
+                BodyPiece::Quoted(index) => out.extend(quote_argument(arguments[*index])),
                 BodyPiece::Argument(index) => {
                     let argument = match &mut expanded[*index] {
                         Some(argument) => argument,
@@ -360,9 +375,9 @@ impl MacroExpansion<'_> {
 }
 
 /// Converts an argument to a Fortran character constant.
-fn quoted(argument: &[u8]) -> Vec<u8> {
+fn quote_argument(argument: &[u8]) -> Vec<u8> {
     let mut out = vec![b'"'];
-    for &byte in argument.iter().filter(|&&byte| byte != HIDDEN) {
+    for &byte in argument.iter().filter(|&&byte| byte != NO_EXPAND_MARKER) {
         if byte == b'"' {
             out.push(byte);
         }
@@ -378,12 +393,12 @@ fn word_length(text: &[u8]) -> usize {
 }
 
 /// Returns the parenthesised arguments after a name, and the index after the closing parenthesis.
-fn arguments(text: &[u8], name_end: usize) -> Result<(Vec<&[u8]>, usize), ExpansionError> {
+fn split_arguments(text: &[u8], name_end: usize) -> Result<(Vec<&[u8]>, usize), ExpansionError> {
     let text_of_list = &text[name_end..];
     let mut list = ArgumentScan::default();
     let end = match list.read(text_of_list) {
         ListEnd::Before(end) => end,
-        ListEnd::Further => return Err(ExpansionError::Incomplete(list)),
+        ListEnd::Later => return Err(ExpansionError::Incomplete(list)),
         ListEnd::Missing => return Err(ExpansionError::NotACall),
     };
     let mut arguments = Vec::new();
@@ -400,7 +415,7 @@ fn arguments(text: &[u8], name_end: usize) -> Result<(Vec<&[u8]>, usize), Expans
             }
             _ => {}
         }
-        position = token(text_of_list, position).1;
+        position = token_at(text_of_list, position).1;
     }
     Ok((arguments, name_end + end))
 }

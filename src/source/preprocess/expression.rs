@@ -5,14 +5,14 @@ use super::macros::MacroTable;
 use crate::classes::first_nonblank;
 
 /// The maximum nesting depth of parentheses and unary operators.
-const DEPTH_LIMIT: u32 = 100;
+const MAX_DEPTH: u32 = 100;
 
 /// Evaluates the condition of an `#if` or `#elif`, in which undefined names are 0. The error is a message for the user.
 pub(super) fn evaluate(text: &[u8], macros: &mut MacroTable) -> Result<i64, String> {
     let substituted_text = replace_defined(text, macros);
     let expanded =
         macros.expand_text(&substituted_text).map_err(|_| "Expansion of the condition is too large".to_owned())?;
-    let mut parser = ConditionParser { text: &expanded, macros, at: 0, depth: 0 };
+    let mut parser = ConditionParser { text: &expanded, macros, position: 0, depth: 0 };
     parser.conditional()
 }
 
@@ -47,7 +47,7 @@ fn replace_defined(text: &[u8], macros: &MacroTable) -> Vec<u8> {
 struct ConditionParser<'t> {
     text: &'t [u8],
     macros: &'t MacroTable,
-    at: usize,
+    position: usize,
     depth: u32,
 }
 
@@ -75,23 +75,23 @@ const OPERATORS: [(&[u8], u8); 18] = [
 
 impl ConditionParser<'_> {
     fn rest(&mut self) -> &[u8] {
-        self.at += first_nonblank(&self.text[self.at..]).unwrap_or(self.text.len() - self.at);
-        &self.text[self.at..]
+        self.position += first_nonblank(&self.text[self.position..]).unwrap_or(self.text.len() - self.position);
+        &self.text[self.position..]
     }
 
     fn accept(&mut self, sign: u8) -> bool {
         let is_present = self.rest().first() == Some(&sign);
-        self.at += usize::from(is_present);
+        self.position += usize::from(is_present);
         is_present
     }
 
-    fn deeper(&mut self) -> Result<(), String> {
+    fn increase_depth(&mut self) -> Result<(), String> {
         self.depth += 1;
-        if self.depth > DEPTH_LIMIT { Err("Condition is nested too deeply".to_owned()) } else { Ok(()) }
+        if self.depth > MAX_DEPTH { Err("Condition is nested too deeply".to_owned()) } else { Ok(()) }
     }
 
     fn conditional(&mut self) -> Result<i64, String> {
-        self.deeper()?;
+        self.increase_depth()?;
         let condition = self.binary(1)?;
         let value = if self.accept(b'?') {
             let true_value = self.conditional()?;
@@ -115,17 +115,17 @@ impl ConditionParser<'_> {
             let Some(&(sign, precedence)) = operator.filter(|(_, precedence)| *precedence >= min_precedence) else {
                 return Ok(left);
             };
-            self.at += sign.len();
+            self.position += sign.len();
             let right = self.binary(precedence + 1)?;
-            left = apply(sign, left, right)?;
+            left = apply_operator(sign, left, right)?;
         }
     }
 
     fn unary(&mut self) -> Result<i64, String> {
-        self.deeper()?;
+        self.increase_depth()?;
         let value = match self.rest().first().copied() {
             Some(sign @ (b'!' | b'-' | b'+' | b'~')) => {
-                self.at += 1;
+                self.position += 1;
                 let operand = self.unary()?;
                 match sign {
                     b'!' => i64::from(operand == 0),
@@ -135,7 +135,7 @@ impl ConditionParser<'_> {
                 }
             }
             Some(b'(') => {
-                self.at += 1;
+                self.position += 1;
                 let value = self.conditional()?;
                 if !self.accept(b')') {
                     return Err("Condition lacks a ')'".to_owned());
@@ -152,7 +152,7 @@ impl ConditionParser<'_> {
         let macros = self.macros;
         let rest = self.rest();
         if let [b'\'', byte, b'\'', ..] = *rest {
-            self.at += 3;
+            self.position += 3;
             return Ok(i64::from(byte));
         }
         if rest.first() == Some(&b'"') {
@@ -164,20 +164,20 @@ impl ConditionParser<'_> {
         if word.is_empty() {
             return Err("Condition lacks an operand".to_owned());
         }
-        let value = if word[0].is_ascii_digit() { integer(word)? } else { macros.example(word).unwrap_or(0) };
+        let value = if word[0].is_ascii_digit() { parse_integer(word)? } else { macros.example(word).unwrap_or(0) };
         let is_call = !word[0].is_ascii_digit() && after.first() == Some(&b'(');
-        self.at += length;
+        self.position += length;
         if is_call {
-            self.skip_brackets();
+            self.skip_arguments();
         }
         Ok(value)
     }
 
     /// Skips the arguments of an undefined function-like macro.
-    fn skip_brackets(&mut self) {
+    fn skip_arguments(&mut self) {
         let mut depth = 0;
-        while let Some(&byte) = self.text.get(self.at) {
-            self.at += 1;
+        while let Some(&byte) = self.text.get(self.position) {
+            self.position += 1;
             match byte {
                 b'(' => depth += 1,
                 b')' => depth -= 1,
@@ -190,7 +190,7 @@ impl ConditionParser<'_> {
     }
 }
 
-pub(super) fn integer(word: &[u8]) -> Result<i64, String> {
+pub(super) fn parse_integer(word: &[u8]) -> Result<i64, String> {
     let text = String::from_utf8_lossy(word).to_ascii_lowercase();
     let digits = text.trim_end_matches(['l', 'u']);
     let value = match digits.strip_prefix("0x") {
@@ -201,7 +201,7 @@ pub(super) fn integer(word: &[u8]) -> Result<i64, String> {
     value.map_err(|_| format!("'{text}' is not an integer"))
 }
 
-fn apply(sign: &[u8], left: i64, right: i64) -> Result<i64, String> {
+fn apply_operator(sign: &[u8], left: i64, right: i64) -> Result<i64, String> {
     Ok(match sign {
         b"||" => i64::from(left != 0 || right != 0),
         b"&&" => i64::from(left != 0 && right != 0),

@@ -2,26 +2,32 @@
 //!
 //! Their files are read once, unexpanded. Directives are skipped, so every branch and every macro body is read. An
 //! inline expression `${…}$` is replaced by a name of the same length, formed from its letters. The real text is
-//! unknown, so the affected statements are marked ([`LogicalStatement::hides`]) and get no inferred specifications.
+//! unknown, so the affected statements are marked ([`is_fypp_generated`]) and get no inferred specifications.
 //!
-//! [`LogicalStatement::hides`]: crate::LogicalStatement::hides
+//! [`is_fypp_generated`]: crate::LogicalStatement::is_fypp_generated
 
 use std::borrow::Cow;
 
 use memchr::memmem;
 
-use super::kinds::HIDDEN_STATEMENT;
+use super::kinds::UNKNOWN_STATEMENT;
 use crate::classes::{first_nonblank, trim_end};
 use crate::cook::TextOrigin;
 use crate::prescan::{Continuation, Prescanner, ScanFrame};
 
 /// The delimiters of text that fypp evaluates within a line.
-const INLINE: [(&[u8], &[u8]); 3] = [(b"${", b"}$"), (b"@{", b"}@"), (b"#{", b"}#")];
+const INLINE_DELIMITERS: [(&[u8], &[u8]); 3] = [(b"${", b"}$"), (b"@{", b"}@"), (b"#{", b"}#")];
 
 impl Prescanner<'_> {
     /// Processes a line if it is a fypp or pFUnit directive, including its continuation lines, and returns whether it
     /// was.
-    pub(super) fn foreign_directive(&mut self, line: &[u8], offset: u32, bytes: &[u8], frame: &mut ScanFrame) -> bool {
+    pub(super) fn process_foreign_directive(
+        &mut self,
+        line: &[u8],
+        offset: u32,
+        bytes: &[u8],
+        frame: &mut ScanFrame,
+    ) -> bool {
         let Some(first) = first_nonblank(line) else { return false };
         let (fypp, pfunit) = (self.preprocessor.is_fypp, self.preprocessor.is_pfunit);
         let makes_statements = match &line[first..] {
@@ -36,14 +42,14 @@ impl Prescanner<'_> {
             last = frame.next_line(bytes).0;
         }
         if let Some(directive) = line[first..].strip_prefix(b"#:") {
-            self.fypp_conditional(directive.trim_ascii_start());
+            self.track_fypp_conditional(directive.trim_ascii_start());
         }
         if self.continuation != Continuation::None || (makes_statements && self.cooker.is_open()) {
-            self.cooker.hides |= !is_comment;
+            self.cooker.is_fypp_generated |= !is_comment;
         } else if makes_statements {
             self.cooker.begin_line();
-            self.cooker.hides = true;
-            self.cooker.cook(HIDDEN_STATEMENT, TextOrigin::Macro(offset + first as u32));
+            self.cooker.is_fypp_generated = true;
+            self.cooker.cook(UNKNOWN_STATEMENT, TextOrigin::Macro(offset + first as u32));
             self.finish_statement();
         }
         true
@@ -51,7 +57,7 @@ impl Prescanner<'_> {
 
     /// Tracks `#:if` and its branches. If the branches are alternative endings of one statement, only the first is
     /// read.
-    fn fypp_conditional(&mut self, directive: &[u8]) {
+    fn track_fypp_conditional(&mut self, directive: &[u8]) {
         let is_inside = self.continuation != Continuation::None;
         let open = &mut self.preprocessor.fypp_conditionals;
         match directive.split(|byte| !byte.is_ascii_alphabetic()).next() {
@@ -67,31 +73,32 @@ impl Prescanner<'_> {
     }
 
     /// Replaces each inline fypp expression, such as `${kind}$`, in a line of code by a name of the same length.
-    pub(crate) fn with_names_for_inline<'l>(&mut self, line: Cow<'l, [u8]>) -> Cow<'l, [u8]> {
-        self.cooker.line_hides = false;
+    pub(crate) fn replace_inline_expressions<'l>(&mut self, line: Cow<'l, [u8]>) -> Cow<'l, [u8]> {
+        self.cooker.is_line_fypp_generated = false;
         if !self.preprocessor.is_fypp || self.begins_as_comment(&line) {
             return line;
         }
         let mut line = line;
         let mut from = 0;
-        while let Some((start, end)) = inline(&line, from) {
+        while let Some((start, end)) = find_inline_expression(&line, from) {
             // The macro call `@{name}@` may be a statement of its own, too.
             for byte in &mut line.to_mut()[start..end] {
                 *byte = if byte.is_ascii_alphanumeric() { byte.to_ascii_lowercase() } else { b'_' };
             }
-            self.cooker.line_hides = true;
+            self.cooker.is_line_fypp_generated = true;
             from = end;
         }
-        self.cooker.hides |= self.cooker.line_hides;
+        self.cooker.is_fypp_generated |= self.cooker.is_line_fypp_generated;
         line
     }
 }
 
 /// Returns the range of the next inline fypp expression, including its delimiters. An inline conditional extends to the
 /// last delimiter of the line.
-fn inline(line: &[u8], from: usize) -> Option<(usize, usize)> {
+fn find_inline_expression(line: &[u8], from: usize) -> Option<(usize, usize)> {
     let rest = &line[from..];
-    let candidates = INLINE.iter().filter_map(|(open, close)| memmem::find(rest, open).map(|index| (index, *close)));
+    let candidates =
+        INLINE_DELIMITERS.iter().filter_map(|(open, close)| memmem::find(rest, open).map(|index| (index, *close)));
     let (start, close) = candidates.min_by_key(|(index, _)| *index)?;
     let body = &rest[start + 2..];
     let length = if close == b"}#" { memmem::rfind(body, close) } else { memmem::find(body, close) }?;

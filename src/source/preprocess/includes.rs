@@ -11,11 +11,11 @@ use crate::prescanned::{IncludeObstacle, SourceNote};
 use crate::span::Span;
 
 /// The maximum nesting depth of included files.
-const DEPTH_LIMIT: usize = 64;
+const MAX_INCLUDE_DEPTH: usize = 64;
 /// The maximum total size in bytes of the files that one file may include. Without a limit, the size would grow
 /// exponentially if each file included the next file twice.
-const BYTE_LIMIT: usize = 8 << 20;
-const TEXT_LIMIT: usize = 10_000;
+const MAX_INCLUDED_BYTES: usize = 8 << 20;
+const MAX_INCLUDED_FILES: usize = 10_000;
 
 impl Prescanner<'_> {
     /// Opens the files that INCLUDE lines have requested. The frame of the including file must be on the stack.
@@ -31,7 +31,7 @@ impl Prescanner<'_> {
     }
 
     /// Processes `#include "file"`, `#include <file>`, or a macro that expands to either form.
-    pub(super) fn include_directive(&mut self, rest: &[u8], span: Span) {
+    pub(super) fn process_include_directive(&mut self, rest: &[u8], span: Span) {
         let expanded;
         let mut name = unquoted_name(rest);
         if name.is_none() {
@@ -43,62 +43,70 @@ impl Prescanner<'_> {
             None => match split_word(rest) {
                 // The build would define this macro as the name of a file.
                 (name @ [_, ..], after) if after.trim_ascii().is_empty() => {
-                    self.not_included(String::from_utf8_lossy(name).into_owned(), span, IncludeObstacle::NotFound);
+                    self.report_not_included(
+                        String::from_utf8_lossy(name).into_owned(),
+                        span,
+                        IncludeObstacle::NotFound,
+                    );
                 }
-                _ => self.preprocessor_note(span, "#include without a file name".to_owned()),
+                _ => self.report_preprocessor_problem(span, "#include without a file name".to_owned()),
             },
         }
     }
 
     fn include(&mut self, name: &[u8], span: Span, by_include_line: bool) {
         let name = String::from_utf8_lossy(name).trim().to_owned();
-        let including = self.frames.last().and_then(|frame| self.texts.get(frame.text));
+        let including = self.frames.last().and_then(|frame| self.texts.get(frame.text_index));
         let including = including.map_or(Path::new(""), |text| &text.path);
-        let IncludedText { path, bytes, rivals } =
-            match find_included(including, &name, self.options, &mut self.known_texts) {
+        let IncludedText { path, bytes, alternatives: rivals } =
+            match find_included(including, &name, self.options, &mut self.include_cache) {
                 Ok(included_text) => included_text,
-                Err(obstacle) => return self.not_included(name, span, obstacle),
+                Err(obstacle) => return self.report_not_included(name, span, obstacle),
             };
-        if self.frames.iter().any(|frame| self.texts.get(frame.text).is_some_and(|text| plain(&text.path) == path)) {
-            return self.not_included(name, span, IncludeObstacle::IncludesItself);
+        if self
+            .frames
+            .iter()
+            .any(|frame| self.texts.get(frame.text_index).is_some_and(|text| normalise_path(&text.path) == path))
+        {
+            return self.report_not_included(name, span, IncludeObstacle::IncludesItself);
         }
         let base = self.texts.last().map_or(0, |last| last.base as usize + last.bytes.len());
         let fits = base + bytes.len() + 2 < u32::MAX as usize;
-        if self.frames.len() >= DEPTH_LIMIT || self.texts.len() >= TEXT_LIMIT || !fits {
-            return self.not_included(name, span, IncludeObstacle::TooManyIncluded);
+        if self.frames.len() >= MAX_INCLUDE_DEPTH || self.texts.len() >= MAX_INCLUDED_FILES || !fits {
+            return self.report_not_included(name, span, IncludeObstacle::TooManyIncluded);
         }
         self.included_bytes += bytes.len();
-        if self.included_bytes > BYTE_LIMIT {
-            return self.not_included(name, span, IncludeObstacle::TooMuchText);
+        if self.included_bytes > MAX_INCLUDED_BYTES {
+            return self.report_not_included(name, span, IncludeObstacle::TooMuchText);
         }
         let is_template = path.file_name() != Path::new(&name).file_name();
         self.open_shared(path, bytes, by_include_line);
-        if (is_template || !rivals.is_empty()) && self.preprocessor.noted_files.insert(name.clone()) {
+        if (is_template || !rivals.is_empty()) && self.preprocessor.reported_files.insert(name.clone()) {
             let start = self.texts.last().map_or(0, |text| text.base);
-            self.notes.add(Span::new(start, start), SourceNote::AmbiguousInclude { file: name, rivals });
+            self.notes.add(Span::new(start, start), SourceNote::AmbiguousInclude { file: name, alternatives: rivals });
         }
     }
 
     /// Reports that a file could not be included. Each file name is reported once.
-    fn not_included(&mut self, file: String, span: Span, obstacle: IncludeObstacle) {
+    fn report_not_included(&mut self, file: String, span: Span, obstacle: IncludeObstacle) {
         if obstacle != IncludeObstacle::IncludesItself {
             self.preprocessor.missing_includes.push((span, file.clone()));
         }
-        if self.preprocessor.noted_files.insert(file.clone()) {
+        if self.preprocessor.reported_files.insert(file.clone()) {
             self.notes.add(span, SourceNote::NotIncluded { file, obstacle });
         }
     }
 }
 
 /// A cache of included files by path: the contents, or the reason why the file cannot be included.
-pub(super) type KnownTexts = HashMap<PathBuf, Result<Rc<Vec<u8>>, IncludeObstacle>>;
+pub(super) type IncludeCache = HashMap<PathBuf, Result<Rc<Vec<u8>>, IncludeObstacle>>;
 
 /// An included file.
 pub(super) struct IncludedText {
     pub path: PathBuf,
     pub bytes: Rc<Vec<u8>>,
-    /// The other files with the same name but different contents. See [`HeaderChoice::rivals`].
-    pub rivals: Vec<PathBuf>,
+    /// The other files with the same name but different contents. See [`HeaderChoice::alternatives`].
+    pub alternatives: Vec<PathBuf>,
 }
 
 /// Finds and reads the file that an include line names: on the search path, or else in the project.
@@ -106,31 +114,35 @@ pub(super) fn find_included(
     including: &Path,
     name: &str,
     options: &PrescanOptions,
-    known_texts: &mut KnownTexts,
+    known_texts: &mut IncludeCache,
 ) -> Result<IncludedText, IncludeObstacle> {
     let mut obstacle = IncludeObstacle::NotFound;
     if name.is_empty() {
         return Err(obstacle);
     }
-    let on_path = paths_of_included(including, name, &options.include_directories);
+    let on_path = include_candidates(including, name, &options.include_directories);
     // A build with other macros may also replace the header that is beside the including file.
     let in_further = (!options.configuration.is_primary()).then(|| (options.find_header)(name)).flatten();
     let on_path = on_path.map(|path| {
-        let is_confirmed = || options.include_directories.iter().any(|directory| plain(&directory.join(name)) == path);
-        let is_beside = path.parent() == plain(including).parent();
+        let is_confirmed =
+            || options.include_directories.iter().any(|directory| normalise_path(&directory.join(name)) == path);
+        let is_beside = path.parent() == normalise_path(including).parent();
         let matching_choice =
             in_further.as_ref().filter(|choice| is_beside && path.ends_with(&choice.path) && !is_confirmed());
-        HeaderChoice { rivals: matching_choice.map(|choice| choice.rivals.clone()).unwrap_or_default(), path }
+        HeaderChoice {
+            alternatives: matching_choice.map(|choice| choice.alternatives.clone()).unwrap_or_default(),
+            path,
+        }
     });
     let in_project = std::iter::once(name).filter_map(&*options.find_header);
-    for HeaderChoice { path, rivals } in on_path.chain(in_project) {
-        let read = || match (options.read)(&path) {
+    for HeaderChoice { path, alternatives: rivals } in on_path.chain(in_project) {
+        let read = || match (options.read_file)(&path) {
             Ok(bytes) if (options.may_include)(&path) => Ok(Rc::new(bytes)),
-            Ok(_) => Err(IncludeObstacle::OutOfBounds),
+            Ok(_) => Err(IncludeObstacle::Forbidden),
             Err(_) => Err(IncludeObstacle::NotFound),
         };
         match known_texts.entry(path.clone()).or_insert_with(read) {
-            Ok(bytes) => return Ok(IncludedText { path, bytes: Rc::clone(bytes), rivals }),
+            Ok(bytes) => return Ok(IncludedText { path, bytes: Rc::clone(bytes), alternatives: rivals }),
             Err(IncludeObstacle::NotFound) => {}
             Err(error) => obstacle = *error,
         }
@@ -140,7 +152,7 @@ pub(super) fn find_included(
 
 /// Returns the candidate paths of an included file: first in the directory of the including file, then in the include
 /// directories.
-pub fn paths_of_included<'a>(
+pub fn include_candidates<'a>(
     including: &'a Path,
     name: &'a str,
     directories: &'a [PathBuf],
@@ -148,11 +160,11 @@ pub fn paths_of_included<'a>(
     let including_directory = including.parent().unwrap_or(Path::new(""));
     std::iter::once(including_directory)
         .chain(directories.iter().map(PathBuf::as_path))
-        .map(move |directory| plain(&directory.join(name)))
+        .map(move |directory| normalise_path(&directory.join(name)))
 }
 
 /// Removes `.` and, where possible, `..` from a path, so that each file has one name.
-fn plain(path: &Path) -> PathBuf {
+fn normalise_path(path: &Path) -> PathBuf {
     let mut out = PathBuf::new();
     for component in path.components() {
         match component {

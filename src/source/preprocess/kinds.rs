@@ -8,7 +8,7 @@ use crate::SourceForm;
 use crate::form::form_of_extension;
 
 /// A placeholder for an unknown statement that a fypp or pFUnit directive generates.
-pub const HIDDEN_STATEMENT: &[u8] = b"__hidden__";
+pub const UNKNOWN_STATEMENT: &[u8] = b"__hidden__";
 
 /// Returns whether a file is fypp input, judging by its name or by a line that begins with `#:`.
 pub(super) fn is_fypp(path: &Path, bytes: &[u8]) -> bool {

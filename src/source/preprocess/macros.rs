@@ -24,7 +24,7 @@ pub(super) enum BodyPiece {
 pub(super) struct Macro {
     pub name: Vec<u8>,
     /// Number of parameters; `None` for an object-like macro.
-    pub parameters: Option<usize>,
+    pub parameter_count: Option<usize>,
     /// Whether the last parameter takes all further arguments.
     pub variadic: bool,
     pub body: Vec<BodyPiece>,
@@ -32,8 +32,8 @@ pub(super) struct Macro {
 
 impl Macro {
     /// Creates an object-like macro.
-    pub(super) fn object(name: &[u8], body: &[u8]) -> Macro {
-        Macro { name: name.to_vec(), parameters: None, variadic: false, body: parse_body(body, &[]) }
+    pub(super) fn object_like(name: &[u8], body: &[u8]) -> Macro {
+        Macro { name: name.to_vec(), parameter_count: None, variadic: false, body: parse_body(body, &[]) }
     }
 
     /// Parses the name, parameters and body after `#define`.
@@ -44,7 +44,7 @@ impl Macro {
             return Err("#define without a name");
         }
         let Some(list) = rest.strip_prefix(b"(") else {
-            return Ok(Macro::object(name, rest));
+            return Ok(Macro::object_like(name, rest));
         };
         let close = memchr::memchr(b')', list).ok_or("#define has an unclosed parameter list")?;
         let mut names: Vec<&[u8]> = list[..close].split(|&byte| byte == b',').map(trim).collect();
@@ -62,7 +62,7 @@ impl Macro {
             return Err("#define has parameters that are not names");
         }
         let body = parse_body(&list[close + 1..], &names);
-        Ok(Macro { name: name.to_vec(), parameters: Some(names.len()), variadic, body })
+        Ok(Macro { name: name.to_vec(), parameter_count: Some(names.len()), variadic, body })
     }
 }
 
@@ -144,8 +144,8 @@ pub(super) struct MacroTable {
     /// For each byte, whether a macro name starts with it. Together with the set of name lengths, this filter avoids
     /// most lookups.
     first_bytes: [bool; 256],
-    beginnings: Vec<u8>,
-    lengths: u64,
+    distinct_first_bytes: Vec<u8>,
+    name_lengths: u64,
     line: u32,
     file: Vec<u8>,
     /// The remaining budget for macro expansion in this file, in bytes.
@@ -158,8 +158,8 @@ impl Default for MacroTable {
             macros: HashMap::new(),
             examples: HashMap::new(),
             first_bytes: [false; 256],
-            beginnings: Vec::new(),
-            lengths: 0,
+            distinct_first_bytes: Vec::new(),
+            name_lengths: 0,
             line: 0,
             file: Vec::new(),
             fuel: 0,
@@ -171,7 +171,7 @@ impl MacroTable {
     /// Adds a macro, replacing any earlier macro of the same name.
     pub(super) fn define(&mut self, definition: Macro) {
         if !definition.name.is_empty() {
-            self.note_name(&definition.name);
+            self.add_to_filter(&definition.name);
             self.macros.insert(definition.name.clone(), Rc::new(definition));
         }
     }
@@ -199,8 +199,8 @@ impl MacroTable {
     }
 
     /// Enables `__LINE__` and `__FILE__`.
-    pub(super) fn enable_places(&mut self) {
-        self.note_name(b"__LINE__");
+    pub(super) fn enable_location_macros(&mut self) {
+        self.add_to_filter(b"__LINE__");
     }
 
     /// Sets the value of `__LINE__`.
@@ -229,14 +229,14 @@ impl MacroTable {
             return Some(defined.clone());
         }
         match name {
-            b"__LINE__" => Some(Rc::new(Macro::object(name, self.line.to_string().as_bytes()))),
-            b"__FILE__" => Some(Rc::new(Macro::object(name, &[b"\"", &self.file[..], b"\""].concat()))),
+            b"__LINE__" => Some(Rc::new(Macro::object_like(name, self.line.to_string().as_bytes()))),
+            b"__FILE__" => Some(Rc::new(Macro::object_like(name, &[b"\"", &self.file[..], b"\""].concat()))),
             _ => None,
         }
     }
 
     fn may_be_macro(&self, name: &[u8]) -> bool {
-        name.first().is_some_and(|&first| self.first_bytes[first as usize]) && self.lengths & length_bit(name) != 0
+        name.first().is_some_and(|&first| self.first_bytes[first as usize]) && self.name_lengths & length_bit(name) != 0
     }
 
     /// Returns whether any name in the text, quoted or not, is a macro.
@@ -249,7 +249,7 @@ impl MacroTable {
                 self.may_be_macro(name) && self.is_defined(name)
             }
         };
-        match self.beginnings[..] {
+        match self.distinct_first_bytes[..] {
             [] => false,
             [first] => memchr::memchr_iter(first, text).any(is_macro_at),
             [first, two] => memchr::memchr2_iter(first, two, text).any(is_macro_at),
@@ -259,12 +259,12 @@ impl MacroTable {
     }
 
     /// Adds the first byte and the length of a macro's name to the lookup filter.
-    fn note_name(&mut self, name: &[u8]) {
-        self.lengths |= length_bit(name);
+    fn add_to_filter(&mut self, name: &[u8]) {
+        self.name_lengths |= length_bit(name);
         if let Some(&first) = name.first()
             && !std::mem::replace(&mut self.first_bytes[first as usize], true)
         {
-            self.beginnings.push(first);
+            self.distinct_first_bytes.push(first);
         }
     }
 }

@@ -19,8 +19,8 @@ mod macros;
 mod uses;
 
 pub use super::preprocess::branches::{BranchModel, BranchScope, LineRole, NamedCombinations, line_role};
-pub use super::preprocess::includes::paths_of_included;
-pub use super::preprocess::kinds::{HIDDEN_STATEMENT, is_preprocessed};
+pub use super::preprocess::includes::include_candidates;
+pub use super::preprocess::kinds::{UNKNOWN_STATEMENT, is_preprocessed};
 
 use std::borrow::Cow;
 use std::collections::HashSet;
@@ -44,7 +44,7 @@ use super::span::Span;
 pub(super) struct Preprocessor {
     macros: MacroTable,
     /// Whether the file is preprocessed, judging by its name (`.F90`, `.fpp`) or by a line that begins with `#`.
-    pub is_used: bool,
+    pub is_preprocessed: bool,
     /// Whether the file is fypp input.
     pub is_fypp: bool,
     /// Whether the file is pFUnit input.
@@ -57,7 +57,7 @@ pub(super) struct Preprocessor {
     /// The spans of the conditionals that have reached their `#endif`.
     pub closed_conditionals: Vec<Span>,
     /// The spans of the inactive branches found so far.
-    pub inactive: Vec<Span>,
+    pub inactive_spans: Vec<Span>,
     /// Every include line whose file could not be read, with the name of the file.
     pub missing_includes: Vec<(Span, String)>,
     /// The macros that get a value only if the build has not defined them.
@@ -65,9 +65,9 @@ pub(super) struct Preprocessor {
     /// The start of the current run of inactive lines.
     inactive_from: Option<u32>,
     /// The text of a macro call whose arguments continue on the next line.
-    pending: PendingUse,
+    pending_use: PendingUse,
     /// The names of the include files that have already been reported.
-    noted_files: HashSet<String>,
+    reported_files: HashSet<String>,
 }
 
 impl Preprocessor {
@@ -75,33 +75,35 @@ impl Preprocessor {
     pub(super) fn prepare(&mut self, path: &Path, bytes: &[u8], options: &PrescanOptions) {
         self.is_fypp = is_fypp(path, bytes);
         self.is_pfunit = is_pfunit(path, bytes);
-        self.is_used = self.is_fypp || is_preprocessed(path, bytes);
+        self.is_preprocessed = self.is_fypp || is_preprocessed(path, bytes);
         for definition in &options.defines {
             let (name, value) = definition.split_once('=').unwrap_or((definition, "1"));
-            self.macros.define(Macro::object(name.trim().as_bytes(), value.as_bytes()));
+            self.macros.define(Macro::object_like(name.trim().as_bytes(), value.as_bytes()));
         }
         for macro_override in &options.configuration.overrides {
             let name = macro_override.name.as_bytes();
             match macro_override.setting {
                 MacroSetting::Undefined => self.macros.undefine(name),
-                MacroSetting::Exact(value) => self.macros.define(Macro::object(name, value.to_string().as_bytes())),
+                MacroSetting::Exact(value) => {
+                    self.macros.define(Macro::object_like(name, value.to_string().as_bytes()))
+                }
                 MacroSetting::Example(value) => self.macros.define_example(name, value),
             }
         }
         if options.configuration.has_openmp {
             // The date of OpenMP 5.2.
-            self.macros.define(Macro::object(b"_OPENMP", b"202111"));
+            self.macros.define(Macro::object_like(b"_OPENMP", b"202111"));
         }
         let is_location_macro =
             |position: usize| bytes[..position].ends_with(b"__LIN") || bytes[..position].ends_with(b"__FIL");
         if memmem::find_iter(bytes, b"E__").any(is_location_macro) {
-            self.macros.enable_places();
+            self.macros.enable_location_macros();
         }
         self.macros.set_fuel(bytes.len());
     }
 
     /// Records that the following lines belong to the file at `path`.
-    pub(super) fn enter(&mut self, path: &Path) {
+    pub(super) fn enter_file(&mut self, path: &Path) {
         self.macros.set_file(path);
     }
 
@@ -128,19 +130,19 @@ impl Prescanner<'_> {
     /// Consumes a line if it is a preprocessor directive or lies in an inactive branch, and returns whether it did.
     pub(super) fn preprocess(&mut self, line: &[u8], offset: u32, bytes: &[u8], frame: &mut ScanFrame) -> bool {
         if (self.preprocessor.is_fypp || self.preprocessor.is_pfunit)
-            && self.foreign_directive(line, offset, bytes, frame)
+            && self.process_foreign_directive(line, offset, bytes, frame)
         {
             return true;
         }
         if is_directive_line(line, self.form) {
-            self.directive_line(line, offset, bytes, frame);
+            self.process_directive(line, offset, bytes, frame);
             return true;
         }
         if self.preprocessor.is_skipping() {
             return true;
         }
         self.preprocessor.macros.set_line(frame.line);
-        self.stops_compiler(line, offset)
+        self.process_compiler_stop(line, offset)
     }
 
     /// Returns whether the `#define` or `#undef` at an offset of the current file must be skipped, because the
@@ -148,10 +150,10 @@ impl Prescanner<'_> {
     fn is_overridden_option(&self, offset: u32, frame: &ScanFrame) -> bool {
         let mut skipped =
             self.options.configuration.overrides.iter().flat_map(|macro_override| &macro_override.skipped_options);
-        skipped.any(|(path, start)| *start == offset && *path == self.texts[frame.text].path)
+        skipped.any(|(path, start)| *start == offset && *path == self.texts[frame.text_index].path)
     }
 
-    fn directive_line(&mut self, line: &[u8], offset: u32, bytes: &[u8], frame: &mut ScanFrame) {
+    fn process_directive(&mut self, line: &[u8], offset: u32, bytes: &[u8], frame: &mut ScanFrame) {
         let span = Span::new(offset, offset + line.len() as u32);
         let text = join_lines(line, bytes, frame);
         let without_sign = first_nonblank(&text).map_or(&b""[..], |sign| &text[sign + 1..]);
@@ -165,8 +167,8 @@ impl Prescanner<'_> {
         let rest = &rest[first_nonblank(rest).unwrap_or(rest.len())..];
         let next_line = frame.base + frame.position.min(bytes.len()) as u32;
         self.preprocessor.macros.set_line(frame.line);
-        self.preprocessor.macros.enable_places();
-        if self.conditional(name, rest, span, next_line) || self.preprocessor.is_skipping() {
+        self.preprocessor.macros.enable_location_macros();
+        if self.process_conditional(name, rest, span, next_line) || self.preprocessor.is_skipping() {
             return;
         }
         match name {
@@ -180,20 +182,20 @@ impl Prescanner<'_> {
                     }
                     self.preprocessor.macros.define(definition);
                 }
-                Err(reason) => self.preprocessor_note(span, reason.to_owned()),
+                Err(reason) => self.report_preprocessor_problem(span, reason.to_owned()),
             },
             b"undef" => self.preprocessor.macros.undefine(split_word(rest).0),
-            b"include" => self.include_directive(rest, span),
+            b"include" => self.process_include_directive(rest, span),
             b"error" => {
                 let message = String::from_utf8_lossy(rest).into_owned();
-                self.preprocessor_note(span, format!("#error is reached: {message}"));
+                self.report_preprocessor_problem(span, format!("#error is reached: {message}"));
             }
             // `#warning`, `#pragma`, `#line`, line markers, and in fixed form comments.
             _ => {}
         }
     }
 
-    fn preprocessor_note(&mut self, span: Span, reason: String) {
+    fn report_preprocessor_problem(&mut self, span: Span, reason: String) {
         self.notes.add(span, SourceNote::Preprocessor { reason });
     }
 }
@@ -208,14 +210,14 @@ fn is_directive_line(line: &[u8], form: SourceForm) -> bool {
         return false;
     }
     let Some(first) = first_nonblank(line).filter(|&first| line[first] == b'#') else { return false };
-    if form == SourceForm::Fixed && (first >= LABEL_FIELD || line[..first].contains(&b'\t')) {
+    if form == SourceForm::Fixed && (first >= LABEL_FIELD_WIDTH || line[..first].contains(&b'\t')) {
         return false;
     }
     DIRECTIVES.contains(&split_word(&line[first + 1..]).0)
 }
 
 /// The width of the fixed-form label field, in columns.
-const LABEL_FIELD: usize = 5;
+const LABEL_FIELD_WIDTH: usize = 5;
 
 const DIRECTIVES: [&[u8]; 13] = [
     b"if", b"ifdef", b"ifndef", b"elif", b"else", b"endif", b"define", b"undef", b"include", b"error", b"warning",

@@ -1,6 +1,6 @@
 //! Finds macro uses in statement text, including across continuation lines, and cooks their expansions.
 
-use super::expand::{ArgumentScan, ExpansionError, ListEnd, Token, token};
+use super::expand::{ArgumentScan, ExpansionError, ListEnd, TokenKind, token_at};
 use crate::classes::{first_nonblank, trim_end};
 use crate::cook::{CookingEnd, LexicalContext, TextOrigin};
 use crate::prescan::Prescanner;
@@ -8,7 +8,7 @@ use crate::prescanned::SourceForm;
 use crate::span::{Span, line_end};
 
 /// The maximum size in bytes of an argument list that spans several lines.
-const PENDING_LIMIT: usize = 1 << 14;
+const MAX_PENDING_BYTES: usize = 1 << 14;
 
 /// A macro use whose argument list is not closed yet.
 #[derive(Default)]
@@ -16,7 +16,7 @@ pub(super) struct PendingUse {
     text: Vec<u8>,
     origins: Vec<u32>,
     /// The progress in scanning the argument list.
-    list: ArgumentScan,
+    argument_scan: ArgumentScan,
     /// The delimiter of the unclosed character constant at the end of the pending text, if there is one.
     quote: Option<u8>,
 }
@@ -26,27 +26,27 @@ impl Prescanner<'_> {
     /// [`crate::cook::Cooker::cook`] does.
     pub(crate) fn feed_expanded(&mut self, text: &[u8], offset: u32) -> CookingEnd {
         let quote = match self.cooker.context {
-            _ if self.cooker.awaiting => self.preprocessor.pending.quote,
+            _ if self.cooker.awaits_arguments => self.preprocessor.pending_use.quote,
             LexicalContext::Quoted(quote) => Some(quote),
             _ => None,
         };
         let start = match self.cooker.context {
-            LexicalContext::Hollerith(missing) if !self.cooker.awaiting => text.len().min(missing as usize),
+            LexicalContext::Hollerith(missing) if !self.cooker.awaits_arguments => text.len().min(missing as usize),
             _ => 0,
         };
         let (end, stop, quote) = code_extent(text, start, quote, self.form);
         let code = &text[..end];
-        let pending = std::mem::take(&mut self.preprocessor.pending);
-        let ended = if std::mem::take(&mut self.cooker.awaiting) {
+        let pending = std::mem::take(&mut self.preprocessor.pending_use);
+        let ended = if std::mem::take(&mut self.cooker.awaits_arguments) {
             let PendingUse { text: mut joined_text, mut origins, .. } = pending;
             joined_text.extend_from_slice(code);
             origins.extend((0..code.len()).map(|index| offset + index as u32));
-            let may_hold = joined_text.len() <= PENDING_LIMIT;
+            let may_hold = joined_text.len() <= MAX_PENDING_BYTES;
             self.expand_code(&joined_text, TextOrigin::Mapped(&origins), may_hold)
         } else {
             self.expand_code(code, TextOrigin::Sequential(offset), true)
         };
-        self.preprocessor.pending.quote = quote;
+        self.preprocessor.pending_use.quote = quote;
         match (ended, stop) {
             // The expansion of the last macro ends in the ampersand.
             (CookingEnd::Ampersand(_), CookingEnd::End) => CookingEnd::Ampersand(text.len()),
@@ -60,20 +60,20 @@ impl Prescanner<'_> {
     /// Returns whether the unclosed argument list of a macro call continues on the lines at `offset`, although the
     /// call's line has no continuation mark. The preprocessor joins such lines, because it knows nothing of Fortran
     /// continuation.
-    pub(crate) fn arguments_go_on(&mut self, offset: u32) -> bool {
-        let pending = &self.preprocessor.pending;
-        if !self.cooker.awaiting || pending.quote.is_some() || pending.text.len() > PENDING_LIMIT {
+    pub(crate) fn arguments_continue(&mut self, offset: u32) -> bool {
+        let pending = &self.preprocessor.pending_use;
+        if !self.cooker.awaits_arguments || pending.quote.is_some() || pending.text.len() > MAX_PENDING_BYTES {
             return false;
         }
         let Some(text) = self.texts.iter().rfind(|text| text.base < offset) else { return false };
         let rest = text.bytes.get((offset - text.base) as usize..).unwrap_or_default();
-        let rest = &rest[..rest.len().min(PENDING_LIMIT)];
-        let (mut list, mut quote) = (pending.list, None);
+        let rest = &rest[..rest.len().min(MAX_PENDING_BYTES)];
+        let (mut list, mut quote) = (pending.argument_scan, None);
         let mut read = 0;
-        let mut end = ListEnd::Further;
+        let mut end = ListEnd::Later;
         let line_end = line_end(&text.bytes);
         for line in rest.split(|&byte| byte == line_end) {
-            if line.first() == Some(&b'#') || end != ListEnd::Further {
+            if line.first() == Some(&b'#') || end != ListEnd::Later {
                 break;
             }
             read += line.len() + 1;
@@ -88,16 +88,16 @@ impl Prescanner<'_> {
         self.preprocessor.macros.fuel = self.preprocessor.macros.fuel.saturating_sub(read);
         let is_continued = matches!(end, ListEnd::Before(_));
         if is_continued {
-            self.preprocessor.pending.text.push(b' ');
-            self.preprocessor.pending.origins.push(offset.saturating_sub(1));
+            self.preprocessor.pending_use.text.push(b' ');
+            self.preprocessor.pending_use.origins.push(offset.saturating_sub(1));
         }
         is_continued
     }
 
     /// Cooks the text of a macro use if the statement ended before the argument list was closed.
-    pub(crate) fn flush_awaiting(&mut self) {
-        if std::mem::take(&mut self.cooker.awaiting) {
-            let pending = std::mem::take(&mut self.preprocessor.pending);
+    pub(crate) fn flush_pending_use(&mut self) {
+        if std::mem::take(&mut self.cooker.awaits_arguments) {
+            let pending = std::mem::take(&mut self.preprocessor.pending_use);
             self.expand_code(&pending.text, TextOrigin::Mapped(&pending.origins), false);
         }
     }
@@ -108,9 +108,9 @@ impl Prescanner<'_> {
         let mut position = self.constant_end(code);
         let mut cooked_to = 0;
         while position < code.len() {
-            let (kind, end) = token(code, position);
+            let (kind, end) = token_at(code, position);
             let definition =
-                if kind == Token::Name { self.preprocessor.macros.get(&code[position..end]) } else { None };
+                if kind == TokenKind::Name { self.preprocessor.macros.get(&code[position..end]) } else { None };
             let Some(definition) = definition else {
                 position = end;
                 continue;
@@ -118,7 +118,7 @@ impl Prescanner<'_> {
             let name_span = Span::new(origin.source_offset(position), origin.source_offset(end - 1) + 1);
             match self.preprocessor.macros.expand_use(&definition, code, end, may_hold) {
                 Ok((expanded, after)) => {
-                    self.cooker.cook(&code[cooked_to..position], origin.from(cooked_to));
+                    self.cooker.cook(&code[cooked_to..position], origin.starting_at(cooked_to));
                     let use_span = Span::new(name_span.start, origin.source_offset(after - 1) + 1);
                     match self.cooker.cook_macro(&expanded, use_span) {
                         CookingEnd::End => {}
@@ -129,19 +129,19 @@ impl Prescanner<'_> {
                     cooked_to = after;
                 }
                 Err(ExpansionError::Incomplete(list)) if may_hold => {
-                    self.cooker.cook(&code[cooked_to..position], origin.from(cooked_to));
-                    self.hold(&code[position..], origin.from(position), list);
+                    self.cooker.cook(&code[cooked_to..position], origin.starting_at(cooked_to));
+                    self.defer_use(&code[position..], origin.starting_at(position), list);
                     return CookingEnd::End;
                 }
                 // The name of a function-like macro with nothing after it is not a use.
                 Err(ExpansionError::Incomplete(_)) if first_nonblank(&code[end..]).is_none() => position = end,
                 Err(failure) => {
-                    self.note_failure(failure, &definition.name, name_span);
+                    self.report_failure(failure, &definition.name, name_span);
                     position = end;
                 }
             }
         }
-        self.cooker.cook(&code[cooked_to..], origin.from(cooked_to));
+        self.cooker.cook(&code[cooked_to..], origin.starting_at(cooked_to));
         CookingEnd::End
     }
 
@@ -154,14 +154,14 @@ impl Prescanner<'_> {
         }
     }
 
-    fn hold(&mut self, text: &[u8], origin: TextOrigin, list: ArgumentScan) {
-        self.cooker.awaiting = true;
-        self.preprocessor.pending.list = list;
-        self.preprocessor.pending.text.extend_from_slice(text);
-        self.preprocessor.pending.origins.extend((0..text.len()).map(|index| origin.source_offset(index)));
+    fn defer_use(&mut self, text: &[u8], origin: TextOrigin, list: ArgumentScan) {
+        self.cooker.awaits_arguments = true;
+        self.preprocessor.pending_use.argument_scan = list;
+        self.preprocessor.pending_use.text.extend_from_slice(text);
+        self.preprocessor.pending_use.origins.extend((0..text.len()).map(|index| origin.source_offset(index)));
     }
 
-    fn note_failure(&mut self, failure: ExpansionError, name: &[u8], span: Span) {
+    fn report_failure(&mut self, failure: ExpansionError, name: &[u8], span: Span) {
         let name = String::from_utf8_lossy(name);
         let reason = match failure {
             ExpansionError::NotACall => return,
@@ -169,7 +169,7 @@ impl Prescanner<'_> {
             ExpansionError::TooLarge => format!("Expansion of macro '{name}' is too large"),
             ExpansionError::ArgumentCount => format!("Macro '{name}' is used with the wrong number of arguments"),
         };
-        self.preprocessor_note(span, reason);
+        self.report_preprocessor_problem(span, reason);
     }
 }
 
@@ -199,7 +199,7 @@ fn code_extent(text: &[u8], start: usize, quote: Option<u8>, form: SourceForm) -
                 position += 1;
             }
             // A name, a number, a Hollerith constant, which may hold quotes, or a single sign.
-            _ => position = token(text, position).1,
+            _ => position = token_at(text, position).1,
         }
     }
     if form == SourceForm::Free {

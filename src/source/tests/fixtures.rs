@@ -14,12 +14,12 @@ fn directory() -> PathBuf {
 fn fixture(name: &str) -> Prescanned {
     let bytes = std::fs::read(directory().join(name)).expect("the fixture is there");
     let read = Arc::new(|path: &Path| std::fs::read(directory().join(path)));
-    prescan(name, bytes, &PrescanOptions { read, ..PrescanOptions::default() })
+    prescan(name, bytes, &PrescanOptions { read_file: read, ..PrescanOptions::default() })
 }
 
 /// Checks that a fixture has `count` statements, including those in `expected`.
 #[track_caller]
-fn holds(name: &str, count: usize, expected: &[&str]) {
+fn assert_fixture_contains(name: &str, count: usize, expected: &[&str]) {
     let actual = statements(&fixture(name));
     assert_eq!(actual.len(), count, "{actual:#?}");
     for text in expected {
@@ -31,14 +31,14 @@ fn holds(name: &str, count: usize, expected: &[&str]) {
 fn any_column_six() {
     let long =
         ["subroutinesixth(a,b,c,d,e,f,g,h)", "a=b+c+d+e+f+g+h", "d=1.0", "c=a+b+e", "print*,c,'last',f", "e=a+b+c"];
-    holds("any_column_six.f", 8, &long);
+    assert_fixture_contains("any_column_six.f", 8, &long);
 }
 
 #[test]
 fn blank_blind() {
     let expected =
         ["do10k=1.5", "do10i=1,10", "10|continue", "if(kount.gt.100)then", "40|assign30tokount", "endif=kount"];
-    holds("fixed_form_blanks.f", 37, &expected);
+    assert_fixture_contains("fixed_form_blanks.f", 37, &expected);
 }
 
 #[test]
@@ -53,12 +53,12 @@ fn cut_tokens() {
         "goto100",
         "110|format(1x,i5,a30)",
     ];
-    holds("continued_tokens.f", 17, &expected);
+    assert_fixture_contains("continued_tokens.f", 17, &expected);
 }
 
 #[test]
 fn tab_format() {
-    holds(
+    assert_fixture_contains(
         "tab_format.f",
         18,
         &["integeri,j,k", "10|x(i)=0.0", "20|j=1+2+3", "30|continue", "40|format('a\tb',i5)", "50|continue"],
@@ -75,12 +75,12 @@ fn past_72() {
         "10|weight(i)=0.0",
         "end",
     ];
-    holds("past_72.f", 11, &expected);
+    assert_fixture_contains("past_72.f", 11, &expected);
 }
 
 #[test]
 fn dos_lines() {
-    holds(
+    assert_fixture_contains(
         "dos_lines.f90",
         17,
         &["integer::first,second,third", "s='a string that goes on and on'", "call remote(first)"],
@@ -95,13 +95,13 @@ fn quotes_in_quotes() {
         "s=\"don't & do ! this\"//'or \"that'//' & this'//\"&\"",
         "print*,'a','b','c'",
     ];
-    holds("quotes_in_quotes.f90", 15, &expected);
+    assert_fixture_contains("quotes_in_quotes.f90", 15, &expected);
 }
 
 #[test]
 fn sentinels() {
     let prescanned = fixture("sentinels.f90");
-    holds("sentinels.f90", 18, &["a(i)=real(i)+1.0", "a(i)=2*a(i)", "k=k+1"]);
+    assert_fixture_contains("sentinels.f90", 18, &["a(i)=real(i)+1.0", "a(i)=2*a(i)", "k=k+1"]);
     assert_eq!(prescanned.directives.len(), 13);
 }
 
@@ -109,12 +109,12 @@ fn sentinels() {
 fn hollerith_mix() {
     let expected =
         ["real*8r8heap(size),x2h,e4h", "dataid/4hAB'C,4hX(\"),1h)/", "if(key.eq.4h    )callput(2h, ,1h/,1,id)"];
-    holds("hollerith_mix.f", 18, &expected);
+    assert_fixture_contains("hollerith_mix.f", 18, &expected);
 }
 
 #[test]
 fn two_openers() {
-    holds(
+    assert_fixture_contains(
         "alternative_openings.F90",
         16,
         &["subroutine exchange(a,n)", "if(a(i)<1.0)then", "a(i)=a(i)+1.0", "select case(mod(n,2))"],
@@ -125,12 +125,16 @@ fn two_openers() {
 fn type_macros() {
     let expected =
         ["integer(kind=4),intent(in)::n", "total=a(1)+a(2)+a(3)", "write(*,*)'wrong size'", "if(total>0d0)ierr=27"];
-    holds("type_macros.F90", 18, &expected);
+    assert_fixture_contains("type_macros.F90", 18, &expected);
 }
 
 #[test]
 fn io_statements() {
-    holds("io_statements.f", 42, &["common/units/lun,ios", "open(newunit=lun,file=fname,readonly,shared)"]);
+    assert_fixture_contains(
+        "io_statements.f",
+        42,
+        &["common/units/lun,ios", "open(newunit=lun,file=fname,readonly,shared)"],
+    );
 }
 
 fn all_fixtures() -> io::Result<Vec<String>> {
@@ -154,7 +158,9 @@ fn spans_hold_their_statements() {
             SourceForm::Fixed => (FormChoice::Fixed, "      "),
             SourceForm::Free => (FormChoice::Free, ""),
         };
-        for statement in prescanned.statements.iter().filter(|statement| !statement.from_macro && !statement.hides) {
+        for statement in
+            prescanned.statements.iter().filter(|statement| !statement.from_macro && !statement.is_fypp_generated)
+        {
             let statement_text = prescanned.texts.bytes(statement.span);
             if memchr::memmem::find(statement_text, b"\n#").is_some() {
                 // Conditionals inside the statement depend on earlier definitions.

@@ -1,4 +1,4 @@
-//! Tests of the prescanner. Each passes source text to [`cooked`] and compares the resulting statements.
+//! Tests of the prescanner. Each passes source text to [`assert_cooked`] and compares the resulting statements.
 
 mod fixed;
 mod fixtures;
@@ -17,7 +17,7 @@ use super::prescanned::{Prescanned, SourceForm, SourceNote};
 /// Returns prescanner options under which no included file can be found.
 fn options(form: FormChoice) -> PrescanOptions {
     let read = Arc::new(|path: &Path| Err(io::Error::new(io::ErrorKind::NotFound, path.display().to_string())));
-    PrescanOptions { form, read, ..PrescanOptions::default() }
+    PrescanOptions { form, read_file: read, ..PrescanOptions::default() }
 }
 
 /// Returns prescanner options under which only `files` can be included.
@@ -26,7 +26,7 @@ fn options_with_files(form: FormChoice, files: &'static [(&'static str, &'static
         let file = files.iter().find(|(name, _)| Path::new(name) == path);
         file.map(|(_, text)| text.as_bytes().to_vec()).ok_or_else(|| io::Error::from(io::ErrorKind::NotFound))
     });
-    PrescanOptions { form, read, ..PrescanOptions::default() }
+    PrescanOptions { form, read_file: read, ..PrescanOptions::default() }
 }
 
 /// Returns the cooked statements as `label|text`, or as `text` without a label. Bytes are shown as Latin-1.
@@ -41,13 +41,13 @@ fn statements(prescanned: &Prescanned) -> Vec<String> {
 
 /// Checks that prescanning `source` yields the `expected` statements and reports no problems.
 #[track_caller]
-fn cooked(form: FormChoice, source: &str, expected: &[&str]) {
-    cooked_with(&options(form), source, expected);
+fn assert_cooked(form: FormChoice, source: &str, expected: &[&str]) {
+    assert_cooked_with(&options(form), source, expected);
 }
 
-/// Like [`cooked`], with the given options.
+/// Like [`assert_cooked`], with the given options.
 #[track_caller]
-fn cooked_with(options: &PrescanOptions, source: &str, expected: &[&str]) {
+fn assert_cooked_with(options: &PrescanOptions, source: &str, expected: &[&str]) {
     let prescanned = prescan("main.f90", source.as_bytes().to_vec(), options);
     assert_eq!(statements(&prescanned), expected);
     assert_eq!(prescanned.notes, []);

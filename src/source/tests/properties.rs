@@ -56,7 +56,7 @@ fn source() -> impl Strategy<Value = Vec<u8>> {
 }
 
 /// Checks the invariants of a prescanned file.
-fn check(prescanned: &Prescanned, size: usize) -> Result<(), TestCaseError> {
+fn check_invariants(prescanned: &Prescanned, size: usize) -> Result<(), TestCaseError> {
     prop_assert_eq!(prescanned.cooked.len(), prescanned.origins.len());
     let mut after = 0;
     for statement in &prescanned.statements {
@@ -79,7 +79,7 @@ fn check(prescanned: &Prescanned, size: usize) -> Result<(), TestCaseError> {
     );
     prop_assert!(prescanned.comments.is_sorted_by_key(|comment| comment.statements_before));
     prop_assert!(prescanned.directives.iter().all(|directive| directive.statements_before <= count));
-    prop_assert!(prescanned.inactive.iter().all(|span| span.start < span.end && span.end as usize <= size));
+    prop_assert!(prescanned.inactive_spans.iter().all(|span| span.start < span.end && span.end as usize <= size));
     prop_assert!(prescanned.notes.len() <= 5 * 21);
     Ok(())
 }
@@ -90,7 +90,7 @@ fn arguments_that_go_over_an_odd_line_are_prescanned() {
     let source = b"\n\n#define F(x) x##M #x \"\n)4H = F(include 'x'\n&".to_vec();
     let length = source.len();
     for form in [FormChoice::Fixed, FormChoice::Free] {
-        check(&prescan("a.f90", source.clone(), &options(form)), length).expect("as the property asks");
+        check_invariants(&prescan("a.f90", source.clone(), &options(form)), length).expect("as the property asks");
     }
 }
 
@@ -99,12 +99,12 @@ proptest! {
     fn any_source_is_prescanned(bytes in source(), fixed in any::<bool>()) {
         let form = if fixed { FormChoice::Fixed } else { FormChoice::Free };
         let prescanned = prescan("a.f90", bytes.clone(), &options(form));
-        check(&prescanned, bytes.len())?;
+        check_invariants(&prescanned, bytes.len())?;
     }
 
     #[test]
     fn any_bytes_are_prescanned(bytes in prop::collection::vec(any::<u8>(), 0..400)) {
         let prescanned = prescan("a.unknown", bytes.clone(), &options(FormChoice::Auto));
-        check(&prescanned, bytes.len())?;
+        check_invariants(&prescanned, bytes.len())?;
     }
 }

@@ -7,14 +7,14 @@ use crate::prescan::FormChoice;
 /// Checks the comments of a source. Each expected comment is its text, the number of statements that start before it,
 /// and whether it has its own line.
 #[track_caller]
-fn comments(form: FormChoice, source: &str, expected: &[(&str, u32, bool)]) {
+fn assert_comments(form: FormChoice, source: &str, expected: &[(&str, u32, bool)]) {
     let prescanned = prescan("main.f90", source.as_bytes().to_vec(), &options(form));
     let actual: Vec<_> = prescanned
         .comments
         .iter()
         .map(|comment| {
             let text = String::from_utf8_lossy(prescanned.texts.bytes(comment.span)).into_owned();
-            (text, comment.statements_before, comment.own_line)
+            (text, comment.statements_before, comment.has_own_line)
         })
         .collect();
     let expected: Vec<_> =
@@ -24,7 +24,7 @@ fn comments(form: FormChoice, source: &str, expected: &[(&str, u32, bool)]) {
 
 #[test]
 fn comments_of_free_form() {
-    comments(
+    assert_comments(
         Free,
         "  != one  \r\na = 1 ! two\n! three",
         &[("!= one  ", 0, true), ("! two", 1, false), ("! three", 1, true)],
@@ -33,25 +33,25 @@ fn comments_of_free_form() {
 
 #[test]
 fn comments_between_continuation_lines_are_inside() {
-    comments(Free, "a = 1 & ! x\n! y\n + 2\n! z\n", &[("! x", 1, false), ("! y", 1, false), ("! z", 1, true)]);
-    comments(Fixed, "      A = 1\nc= y\n     1 + 2\nc= z\n", &[("c= y", 1, false), ("c= z", 1, true)]);
+    assert_comments(Free, "a = 1 & ! x\n! y\n + 2\n! z\n", &[("! x", 1, false), ("! y", 1, false), ("! z", 1, true)]);
+    assert_comments(Fixed, "      A = 1\nc= y\n     1 + 2\nc= z\n", &[("c= y", 1, false), ("c= z", 1, true)]);
 }
 
 #[test]
 fn comments_after_an_unfinished_statement_are_not_inside() {
-    comments(Free, "a = 1 &\n! y\n", &[("! y", 1, true)]);
+    assert_comments(Free, "a = 1 &\n! y\n", &[("! y", 1, true)]);
 }
 
 #[test]
 fn comments_past_column_72_are_whole() {
     let line = format!("c= {}", "x".repeat(100));
-    comments(Fixed, &line, &[(&line, 0, true)]);
+    assert_comments(Fixed, &line, &[(&line, 0, true)]);
 }
 
 #[test]
 fn statements_left_out_are_not_counted() {
-    comments(Free, "a = 'x ! y\n! z\nb = 1 ! w\n", &[("! z", 0, true), ("! w", 1, false)]);
-    comments(Free, "include 'none' ! y\n! z\n", &[("! y", 0, false), ("! z", 0, true)]);
+    assert_comments(Free, "a = 'x ! y\n! z\nb = 1 ! w\n", &[("! z", 0, true), ("! w", 1, false)]);
+    assert_comments(Free, "include 'none' ! y\n! z\n", &[("! y", 0, false), ("! z", 0, true)]);
 }
 
 #[test]

@@ -3,17 +3,17 @@
 use camfort_source::{SourceForm, Span, line_end};
 use camfort_syntax::Tree;
 
-use crate::spec::{is_meant, recognise};
+use crate::spec::{is_intended_specification, recognise};
 
 /// Returns the spans of the specification comments in inactive branches, which are not checked.
-pub fn inactive(tree: &Tree) -> Vec<Span> {
+pub fn inactive_specifications(tree: &Tree) -> Vec<Span> {
     let texts = &tree.source.texts;
     let mut spans = Vec::new();
-    for &branch in &tree.source.inactive {
+    for &branch in &tree.source.inactive_spans {
         let mut start = branch.start;
         let line_end = line_end(&texts.text_at(branch.start).bytes);
         for line in texts.bytes(branch).split_inclusive(|&byte| byte == line_end) {
-            if let Some(offset) = specification(tree.source.form, line) {
+            if let Some(offset) = specification_offset(tree.source.form, line) {
                 let end = line.trim_ascii_end().len();
                 spans.push(Span::new(start + offset as u32, start + end.max(offset) as u32));
             }
@@ -24,7 +24,7 @@ pub fn inactive(tree: &Tree) -> Vec<Span> {
 }
 
 /// Returns the offset of the specification text in a line, if the line is a specification comment.
-fn specification(form: SourceForm, line: &[u8]) -> Option<usize> {
+fn specification_offset(form: SourceForm, line: &[u8]) -> Option<usize> {
     let blanks = line.iter().take_while(|byte| matches!(byte, b' ' | b'\t')).count();
     let sign = match (form, line.first()?) {
         (SourceForm::Fixed, b'c' | b'C' | b'*') => 0,
@@ -33,5 +33,5 @@ fn specification(form: SourceForm, line: &[u8]) -> Option<usize> {
     };
     let text = &line[sign + 1..];
     let (marker, start) = recognise(text)?;
-    is_meant(marker, &text[start..]).then_some(sign + 1 + start)
+    is_intended_specification(marker, &text[start..]).then_some(sign + 1 + start)
 }

@@ -17,13 +17,13 @@ pub struct CommentLines {
     /// Whether the comment is in the input file itself, and not in an included file.
     pub is_in_root: bool,
     /// The number of the first line, from 1.
-    first: u32,
+    first_line: u32,
     /// The number of lines.
-    count: u32,
+    line_count: u32,
     /// The bytes before the specification on the first line: blanks, comment sign and marker.
-    sign: Vec<u8>,
+    prefix: Vec<u8>,
     /// The trailing comment on the last line, including its `!`.
-    note: Vec<u8>,
+    trailing_comment: Vec<u8>,
 }
 
 impl CommentLines {
@@ -39,35 +39,35 @@ impl CommentLines {
         let note = source_text.line(end.line).get(after..).unwrap_or_default().trim_ascii();
         Some(CommentLines {
             path: path.to_path_buf(),
-            is_in_root: texts.in_root(span),
-            first: start.line,
-            count: end.line - start.line + 1,
-            sign: source_text.line(start.line).get(..length as usize)?.to_vec(),
-            note: note.to_vec(),
+            is_in_root: texts.is_in_root(span),
+            first_line: start.line,
+            line_count: end.line - start.line + 1,
+            prefix: source_text.line(start.line).get(..length as usize)?.to_vec(),
+            trailing_comment: note.to_vec(),
         })
     }
 
     /// Returns whether this comment and `other` have the same prefix (blanks, comment sign and marker), and neither has
     /// a trailing comment.
-    pub fn is_like(&self, other: &CommentLines) -> bool {
-        self.sign == other.sign && self.note.is_empty() && other.note.is_empty()
+    pub fn has_same_layout(&self, other: &CommentLines) -> bool {
+        self.prefix == other.prefix && self.trailing_comment.is_empty() && other.trailing_comment.is_empty()
     }
 
     /// Returns the line numbers between the end of this comment and the start of the comment `next_comment`.
     pub fn lines_up_to(&self, next_comment: &CommentLines) -> Range<u32> {
-        self.first + self.count..next_comment.first
+        self.first_line + self.line_count..next_comment.first_line
     }
 
     /// Returns the change that replaces the comment with one line for each of `texts`. Each new line has the prefix of
     /// the old first line, and the first new line keeps the trailing comment.
-    pub fn instead(&self, texts: &[String]) -> LineChange {
-        let line = |text: &String| [self.sign.as_slice(), text.as_bytes()].concat();
+    pub fn replacement(&self, texts: &[String]) -> LineChange {
+        let line = |text: &String| [self.prefix.as_slice(), text.as_bytes()].concat();
         let mut lines: Vec<Vec<u8>> = texts.iter().map(line).collect();
         if let Some(first) = lines.first_mut()
-            && !self.note.is_empty()
+            && !self.trailing_comment.is_empty()
         {
-            first.extend([b" ", self.note.as_slice()].concat());
+            first.extend([b" ", self.trailing_comment.as_slice()].concat());
         }
-        LineChange { first_line: self.first, line_count: self.count, lines }
+        LineChange { first_line: self.first_line, line_count: self.line_count, lines }
     }
 }

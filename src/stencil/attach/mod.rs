@@ -2,7 +2,7 @@
 //! (docs/reference/semantics.md, section 1).
 //!
 //! A *group* is a sequence of specification comments above one statement. Each of them is *attached* to that statement.
-//! Entry point: [`specifications`]; result: [`Specifications`], with findings for malformed and unattached comments.
+//! Entry point: [`find_specifications`]; result: [`Specifications`], with findings for malformed and unattached comments.
 //! [`crate::check`] decides whether an attached specification holds.
 
 mod inactive;
@@ -12,10 +12,10 @@ mod regions;
 #[cfg(test)]
 mod tests;
 
-pub use inactive::inactive;
+pub use inactive::inactive_specifications;
 pub use lines::CommentLines;
 pub use position::{denote_finding, finding, span_of, whole_span};
-pub use regions::{DeclaredRegion, ModuleRegions, RegionScopes, RegionSource, RegionsByFile, mentioned};
+pub use regions::{DeclaredRegion, ModuleRegions, RegionScopes, RegionSource, RegionsByFile, visit_region_variables};
 
 use camfort_diagnostics::Finding;
 use camfort_semantics::names::Resolved;
@@ -32,7 +32,7 @@ use regions::RegionDeclarations;
 
 /// A specification with the statement that follows it.
 #[derive(Clone, Debug)]
-pub struct Attached {
+pub struct AttachedSpecification {
     /// The parsed specification.
     pub specification: Specification,
     /// The text of the comment, with a map from its offsets to source positions.
@@ -40,7 +40,7 @@ pub struct Attached {
     /// The statement below the specification.
     pub statement: StatementId,
     /// The last statement of the construct, if the specification is above a DO, FORALL or WHERE construct.
-    pub last: Option<StatementId>,
+    pub construct_end: Option<StatementId>,
     /// The program unit that contains the specification.
     pub unit: Option<UnitId>,
     /// The number of specification comments before this one in the file.
@@ -53,28 +53,28 @@ pub struct Attached {
 #[derive(Clone, Debug, Default)]
 pub struct Specifications {
     /// The specifications that are attached to an assignment or to a DO, FORALL or WHERE construct.
-    pub attached: Vec<Attached>,
+    pub attached: Vec<AttachedSpecification>,
     /// The declarations of region variables.
     pub regions: RegionDeclarations,
     /// The findings about malformed and unattached comments.
     pub findings: Vec<Finding>,
     /// The number of `stencil` and `access` specifications that are malformed or unattached.
-    pub lost: usize,
+    pub invalid_count: usize,
 }
 
 /// Finds the specifications among the comments of a file.
-pub fn specifications(tree: &Tree, resolved: &Resolved, modules: ModuleRegions<'_>) -> Specifications {
+pub fn find_specifications(tree: &Tree, resolved: &Resolved, modules: ModuleRegions<'_>) -> Specifications {
     let comments = comment_texts(tree);
     let mut result = Specifications::default();
     for (order, text) in specification_texts(&comments).into_iter().enumerate() {
         let next = statement_below(&comments, &text);
         let is_declaration = is_declaration(&text.text);
         let count_before = result.attached.len() + result.regions.all().len();
-        read(tree, resolved, modules, &mut result, text, next, order);
+        read_comment(tree, resolved, modules, &mut result, text, next, order);
         let is_lost = result.attached.len() + result.regions.all().len() == count_before;
-        result.lost += usize::from(is_lost && !is_declaration);
+        result.invalid_count += usize::from(is_lost && !is_declaration);
     }
-    result.findings.extend(comments.iter().filter(|comment| comment.own_line).filter_map(|comment| {
+    result.findings.extend(comments.iter().filter(|comment| comment.has_own_line).filter_map(|comment| {
         let (word, keyword) = misspelt_keyword(comment.text)?;
         let span = Span::new(comment.start + word.start as u32, comment.start + word.end as u32);
         let message = format!("This comment is not a specification: did you mean '{keyword}'?");
@@ -84,7 +84,7 @@ pub fn specifications(tree: &Tree, resolved: &Resolved, modules: ModuleRegions<'
 }
 
 /// Parses one specification comment above the statement `next`, and adds the result or the error to `result`.
-fn read(
+fn read_comment(
     tree: &Tree,
     resolved: &Resolved,
     modules: ModuleRegions<'_>,
@@ -94,7 +94,7 @@ fn read(
     order: usize,
 ) {
     let unit = unit_at(tree, next);
-    if !text.own_line {
+    if !text.has_own_line {
         let message = "A specification must be on its own line, above its statement";
         result.findings.push(finding(tree, &rules::UNATTACHED_SPECIFICATION, whole_span(&text), message));
         return;
@@ -112,15 +112,23 @@ fn read(
         SpecificationLine::Declaration(declaration) => {
             let declared = DeclaredRegion { declaration, text, unit, order, old_spellings };
             let scopes = RegionScopes { tree, resolved, modules, regions: &result.regions };
-            match scopes.meaning_of(&declared) {
+            match scopes.declaration_denotation(&declared) {
                 Ok(meaning) => result.regions.push(declared, meaning),
                 Err(finding) => result.findings.push(*finding),
             }
         }
-        SpecificationLine::Specification(specification) => match target(tree, next) {
+        SpecificationLine::Specification(specification) => match attachment_target(tree, next) {
             Ok(last) => {
                 let statement = next;
-                result.attached.push(Attached { specification, text, statement, last, unit, order, old_spellings });
+                result.attached.push(AttachedSpecification {
+                    specification,
+                    text,
+                    statement,
+                    construct_end: last,
+                    unit,
+                    order,
+                    old_spellings,
+                });
             }
             Err(message) => {
                 result.findings.push(finding(tree, &rules::UNATTACHED_SPECIFICATION, whole_span(&text), message));
@@ -131,7 +139,7 @@ fn read(
 
 /// Checks that a specification can be attached to a statement. Returns `None` for an assignment, or the last statement
 /// of a DO, FORALL or WHERE construct. For any other statement, returns an error message.
-fn target(tree: &Tree, next: StatementId) -> Result<Option<StatementId>, &'static str> {
+fn attachment_target(tree: &Tree, next: StatementId) -> Result<Option<StatementId>, &'static str> {
     let Some(statement) = tree.statements.get(next) else { return Err("No statement follows this specification") };
     if camfort_semantics::flow::assignment_of(&statement.kind).is_some() {
         return Ok(None);

@@ -28,7 +28,7 @@ pub(super) fn comment_texts(tree: &Tree) -> Vec<CommentText<'_>> {
     let text_of = |comment: &Comment| CommentText {
         text: texts.bytes(comment.span).get(1..).unwrap_or_default(),
         start: comment.span.start + 1,
-        own_line: comment.own_line,
+        has_own_line: comment.has_own_line,
         statements_before: comment.statements_before,
     };
     tree.source.comments.iter().map(text_of).collect()

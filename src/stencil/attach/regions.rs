@@ -12,7 +12,7 @@ use camfort_syntax::{Tree, UnitId, UnitKind};
 use super::position::{comment_texts, denote_finding, finding, span_of, statement_below, unit_at};
 use crate::rules;
 use crate::spec::{
-    Denotation, DenoteError, HIGHEST_RANK, Meanings, OldSpelling, Region, RegionDeclaration, SpecificationLine,
+    Denotation, DenoteError, MAX_RANK, OldSpelling, Region, RegionDeclaration, RegionEnvironment, SpecificationLine,
     SpecificationText, SpelledName, denote, parse, specification_texts,
 };
 
@@ -59,7 +59,7 @@ impl RegionDeclarations {
         &self.declared
     }
 
-    fn in_unit(&self, unit: Option<UnitId>, name: &str) -> Option<usize> {
+    fn index_in_unit(&self, unit: Option<UnitId>, name: &str) -> Option<usize> {
         self.by_scope.get(&unit)?.get(name).copied()
     }
 }
@@ -68,18 +68,18 @@ impl RegionDeclarations {
 #[derive(Clone, Copy, Debug)]
 pub enum RegionSource<'t> {
     /// The variable is declared in this file or in an included file.
-    Here(&'t DeclaredRegion),
+    ThisFile(&'t DeclaredRegion),
     /// The variable is declared in the specification part of the module with this name.
     Module(&'t str),
 }
 
 /// Calls `visit` with every region variable that a region mentions. The parser bounds how deep regions nest.
-pub fn mentioned<'r>(region: &'r Region, visit: &mut dyn FnMut(&'r SpelledName)) {
+pub fn visit_region_variables<'r>(region: &'r Region, visit: &mut dyn FnMut(&'r SpelledName)) {
     match region {
         Region::Constant(_) => {}
         Region::Variable(variable) => visit(variable),
         Region::Sum(operands) | Region::Product(operands) => {
-            operands.iter().for_each(|operand| mentioned(operand, visit));
+            operands.iter().for_each(|operand| visit_region_variables(operand, visit));
         }
     }
 }
@@ -99,7 +99,7 @@ pub struct RegionScopes<'t> {
 impl<'t> RegionScopes<'t> {
     /// Evaluates a region expression for an array of the given rank. Variables are looked up in `unit`, among the
     /// declarations in the first `order` specification comments. `default_axes` has the default loop variable of each array
-    /// dimension, as in [`Meanings`].
+    /// dimension, as in [`RegionEnvironment`].
     ///
     /// # Errors
     ///
@@ -112,9 +112,13 @@ impl<'t> RegionScopes<'t> {
         unit: Option<UnitId>,
         order: usize,
     ) -> Result<Denotation, DenoteError> {
-        let regions = |name: &str| self.meaning(name, unit, order);
+        let regions = |name: &str| self.variable_denotation(name, unit, order);
         let constants = |name: &str| self.constant(name, unit);
-        denote(region, rank, &Meanings { regions: &regions, constants: &constants, usual: default_axes })
+        denote(
+            region,
+            rank,
+            &RegionEnvironment { regions: &regions, constants: &constants, default_dimensions: default_axes },
+        )
     }
 
     /// Returns the value of a named constant in a unit.
@@ -129,12 +133,12 @@ impl<'t> RegionScopes<'t> {
     /// # Errors
     ///
     /// A finding, if the declaration is a duplicate, is recursive, or cannot be interpreted.
-    pub fn meaning_of(&self, declared: &DeclaredRegion) -> Result<Denotation, Box<Finding>> {
+    pub fn declaration_denotation(&self, declared: &DeclaredRegion) -> Result<Denotation, Box<Finding>> {
         let DeclaredRegion { declaration, text, unit, order, .. } = declared;
         let name = declaration.name.key();
         let mut in_terms_of_itself = false;
-        mentioned(&declaration.region, &mut |variable| in_terms_of_itself |= variable.key() == name);
-        let is_duplicate = self.regions.in_unit(*unit, &name).is_some();
+        visit_region_variables(&declaration.region, &mut |variable| in_terms_of_itself |= variable.key() == name);
+        let is_duplicate = self.regions.index_in_unit(*unit, &name).is_some();
         if is_duplicate || in_terms_of_itself {
             let problem =
                 if is_duplicate { "is declared twice in one scope" } else { "is declared in terms of itself" };
@@ -142,13 +146,13 @@ impl<'t> RegionScopes<'t> {
             let rule = &rules::REGION_VARIABLE_REDEFINED;
             return Err(Box::new(finding(self.tree, rule, declared.name_span(), message)));
         }
-        self.denote(&declaration.region, HIGHEST_RANK, &[], *unit, *order)
+        self.denote(&declaration.region, MAX_RANK, &[], *unit, *order)
             .map_err(|error| Box::new(denote_finding(self.tree, text, &error)))
     }
 
     /// Returns the region variables of this file that are neither used nor exported. `regions` yields the region
     /// expression of each specification, with its program unit and the number of specification comments before it.
-    pub fn unused<'r>(
+    pub fn unused_variables<'r>(
         &self,
         regions: impl Iterator<Item = (&'r Region, Option<UnitId>, usize)>,
     ) -> Vec<&'t DeclaredRegion>
@@ -160,7 +164,9 @@ impl<'t> RegionScopes<'t> {
             declared.iter().map(|(region, _)| (&region.declaration.region, region.unit, region.order));
         let mut used_indices = BTreeSet::new();
         for (region, unit, order) in regions.chain(declared_regions) {
-            mentioned(region, &mut |name| used_indices.extend(self.own_declaration(&name.key(), unit, order)));
+            visit_region_variables(region, &mut |name| {
+                used_indices.extend(self.local_declaration(&name.key(), unit, order))
+            });
         }
         let is_exported =
             |region: &DeclaredRegion| region.unit.is_some_and(|unit| self.tree.units[unit].kind == UnitKind::Module);
@@ -173,10 +179,10 @@ impl<'t> RegionScopes<'t> {
 
     /// Finds the innermost declaration of `name` in a unit or its hosts, among the first `order` specification
     /// comments.
-    fn own_declaration(&self, name: &str, unit: Option<UnitId>, order: usize) -> Option<usize> {
+    fn local_declaration(&self, name: &str, unit: Option<UnitId>, order: usize) -> Option<usize> {
         let parent = |unit: &UnitId| self.tree.units[*unit].parent;
         std::iter::successors(unit, parent)
-            .filter_map(|unit| self.regions.in_unit(Some(unit), name))
+            .filter_map(|unit| self.regions.index_in_unit(Some(unit), name))
             .find(|&index| self.regions.declared[index].0.order < order)
     }
 
@@ -189,15 +195,15 @@ impl<'t> RegionScopes<'t> {
         order: usize,
     ) -> Vec<(String, RegionSource<'t>)> {
         let mut names = BTreeSet::new();
-        mentioned(region, &mut |name| {
+        visit_region_variables(region, &mut |name| {
             names.insert(name.key());
         });
         let mut sources = Vec::new();
         for name in names {
-            if let Some(index) = self.own_declaration(&name, unit, order) {
-                sources.push((name, RegionSource::Here(&self.regions.declared[index].0)));
+            if let Some(index) = self.local_declaration(&name, unit, order) {
+                sources.push((name, RegionSource::ThisFile(&self.regions.declared[index].0)));
             } else if let Some(unit) = unit {
-                let declaring = self.exports().declaring(self.modules_used(unit), &name);
+                let declaring = self.exports().declaring_modules(self.modules_used(unit), &name);
                 sources.extend(declaring.into_iter().map(|module| (name.clone(), RegionSource::Module(module))));
             }
         }
@@ -212,16 +218,16 @@ impl<'t> RegionScopes<'t> {
 
     /// Returns the region that the region variable `name` denotes. The name is looked up in the unit and its hosts,
     /// innermost first, and then in the modules that these units use.
-    fn meaning(&self, name: &str, unit: Option<UnitId>, order: usize) -> Option<Denotation> {
-        if let Some(index) = self.own_declaration(name, unit, order) {
+    fn variable_denotation(&self, name: &str, unit: Option<UnitId>, order: usize) -> Option<Denotation> {
+        if let Some(index) = self.local_declaration(name, unit, order) {
             return Some(self.regions.declared[index].1.clone());
         }
         let unit = unit?;
-        self.exports().of_modules(self.modules_used(unit), name, 0)
+        self.exports().exported_region(self.modules_used(unit), name, 0)
     }
 
     fn exports(&self) -> Exports<'t> {
-        Exports { resolved: self.resolved, modules: self.modules, known: BTreeMap::new() }
+        Exports { resolved: self.resolved, modules: self.modules, cache: BTreeMap::new() }
     }
 }
 
@@ -232,37 +238,42 @@ struct Exports<'t> {
     modules: ModuleRegions<'t>,
     /// The region for each pair of module and variable name. It is `None` if the declaration is invalid, and while the
     /// declaration is being evaluated.
-    known: BTreeMap<(String, String), Option<Denotation>>,
+    cache: BTreeMap<(String, String), Option<Denotation>>,
 }
 
 impl<'t> Exports<'t> {
     /// Returns the region that the given modules export under a name, directly or indirectly. Returns `None` if two
     /// modules export different regions under that name.
-    fn of_modules<'m>(&mut self, modules: impl Iterator<Item = &'m str>, name: &str, depth: usize) -> Option<Denotation>
+    fn exported_region<'m>(
+        &mut self,
+        modules: impl Iterator<Item = &'m str>,
+        name: &str,
+        depth: usize,
+    ) -> Option<Denotation>
     where
         't: 'm,
     {
-        let declaring = self.declaring(modules, name);
+        let declaring = self.declaring_modules(modules, name);
         let meanings: Vec<Denotation> =
-            declaring.into_iter().filter_map(|module| self.of_declaration(module, name, depth)).collect();
+            declaring.into_iter().filter_map(|module| self.declared_region(module, name, depth)).collect();
         let first = meanings.first()?;
         meanings.iter().all(|meaning| meaning.union == first.union).then(|| first.clone())
     }
 
     /// Returns the modules whose declaration of `name` is visible through the given used modules.
-    fn declaring<'m>(&self, modules: impl Iterator<Item = &'m str>, name: &str) -> BTreeSet<&'m str>
+    fn declaring_modules<'m>(&self, modules: impl Iterator<Item = &'m str>, name: &str) -> BTreeSet<&'m str>
     where
         't: 'm,
     {
         let mut declaring = BTreeSet::new();
         let mut visited = BTreeSet::new();
-        modules.for_each(|module| self.find_declaring(module, name, &mut visited, &mut declaring));
+        modules.for_each(|module| self.collect_declaring_modules(module, name, &mut visited, &mut declaring));
         declaring
     }
 
     /// Finds the modules whose declaration of the region variable `name` is visible to a user of one module. If that
     /// module declares the name, it is the only result. Otherwise the search continues in the modules that it uses.
-    fn find_declaring<'m>(
+    fn collect_declaring_modules<'m>(
         &self,
         module: &'m str,
         name: &str,
@@ -274,47 +285,47 @@ impl<'t> Exports<'t> {
         if !visited.insert(module) {
             return;
         }
-        if self.modules.text(self.resolved, module, name).is_some() {
+        if self.modules.declaration_text(self.resolved, module, name).is_some() {
             declaring.insert(module);
             return;
         }
         for used_module in self.resolved.modules_used_by(module) {
-            self.find_declaring(used_module, name, visited, declaring);
+            self.collect_declaring_modules(used_module, name, visited, declaring);
         }
     }
 
     /// Returns the region that a module's own declaration of `name` denotes.
-    fn of_declaration(&mut self, module: &str, name: &str, depth: usize) -> Option<Denotation> {
+    fn declared_region(&mut self, module: &str, name: &str, depth: usize) -> Option<Denotation> {
         let key = (module.to_owned(), name.to_owned());
-        if let Some(cached_meaning) = self.known.get(&key) {
+        if let Some(cached_meaning) = self.cache.get(&key) {
             return cached_meaning.clone();
         }
         // Cyclic declarations have no meaning.
-        self.known.insert(key.clone(), None);
+        self.cache.insert(key.clone(), None);
         let meaning = if !limits::reached!(VARIABLES_DEEP, depth >= VARIABLES_DEEP) {
-            self.denoted(module, name, depth)
+            self.evaluate_declaration(module, name, depth)
         } else {
             None
         };
-        self.known.insert(key, meaning.clone());
+        self.cache.insert(key, meaning.clone());
         meaning
     }
 
-    fn denoted(&mut self, module: &str, name: &str, depth: usize) -> Option<Denotation> {
-        let text = self.modules.text(self.resolved, module, name)?;
+    fn evaluate_declaration(&mut self, module: &str, name: &str, depth: usize) -> Option<Denotation> {
+        let text = self.modules.declaration_text(self.resolved, module, name)?;
         let SpecificationLine::Declaration(declaration) = parse(&text).ok()?.line else { return None };
         // First resolve each variable that the declaration mentions.
         let mut inner: BTreeMap<String, Option<Denotation>> = BTreeMap::new();
-        mentioned(&declaration.region, &mut |name| {
+        visit_region_variables(&declaration.region, &mut |name| {
             inner.insert(name.key(), None);
         });
         for (name, meaning) in &mut inner {
-            *meaning = self.of_modules(std::iter::once(module), name, depth + 1);
+            *meaning = self.exported_region(std::iter::once(module), name, depth + 1);
         }
         let regions = |name: &str| inner.get(name)?.clone();
         let constants = |name: &str| self.resolved.constant_in_module(module, name);
-        let meanings = Meanings { regions: &regions, constants: &constants, usual: &[] };
-        denote(&declaration.region, HIGHEST_RANK, &meanings).ok()
+        let meanings = RegionEnvironment { regions: &regions, constants: &constants, default_dimensions: &[] };
+        denote(&declaration.region, MAX_RANK, &meanings).ok()
     }
 }
 
@@ -341,20 +352,20 @@ pub struct RegionsByFile(PerFile<Vec<ModuleRegion>>);
 #[derive(Clone, Copy)]
 pub struct ModuleRegions<'p> {
     project: &'p Project,
-    known: &'p RegionsByFile,
+    cache: &'p RegionsByFile,
 }
 
 impl<'p> ModuleRegions<'p> {
     /// Creates a lookup of the region variables in the modules of `project`. `cache` caches them by file.
     pub fn new(project: &'p Project, cache: &'p RegionsByFile) -> Self {
-        ModuleRegions { project, known: cache }
+        ModuleRegions { project, cache }
     }
 
     /// Returns the text of the first declaration of the region variable `name` in a module.
-    fn text(self, resolved: &Resolved, module: &str, name: &str) -> Option<Vec<u8>> {
+    fn declaration_text(self, resolved: &Resolved, module: &str, name: &str) -> Option<Vec<u8>> {
         let file = resolved.file_of_module(module)?;
         let find_out = |file: &Path| Some(module_regions(&self.project.declarations(file).ok()?));
-        let regions = self.known.0.get(file, find_out)?;
+        let regions = self.cache.0.get_or_compute(file, find_out)?;
         let declared = regions.iter().find(|region| region.module == module && region.name == name)?;
         Some(declared.text.clone())
     }

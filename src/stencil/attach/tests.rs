@@ -14,7 +14,7 @@ fn with_scopes<T>(file: &str, text: &str, inspect: impl FnOnce(&Specifications, 
     let (tree, resolved) = (view.tree(), view.names());
     let regions = RegionsByFile::default();
     let modules = ModuleRegions::new(&project, &regions);
-    let result = specifications(tree, resolved, modules);
+    let result = find_specifications(tree, resolved, modules);
     let scopes = RegionScopes { tree, resolved, modules, regions: &result.regions };
     inspect(&result, &scopes)
 }
@@ -33,7 +33,7 @@ fn attached_in(file: &str, text: &str) -> (Vec<String>, Vec<(&'static str, Strin
         let source = |id: StatementId| {
             String::from_utf8_lossy(scopes.tree.source.texts.bytes(scopes.tree.statements[id].span)).into_owned()
         };
-        let below = |attached: &Attached| match attached.last {
+        let below = |attached: &AttachedSpecification| match attached.construct_end {
             None => source(attached.statement),
             Some(last) => format!("{} … {}", source(attached.statement), source(last)),
         };
@@ -46,34 +46,39 @@ fn attached(text: &str) -> (Vec<String>, Vec<(&'static str, String)>) {
     attached_in("s.f90", text)
 }
 
-const SAID: &str = "!= stencil readOnce, pointed(dim=1) :: a\n";
+const SPECIFICATION: &str = "!= stencil readOnce, pointed(dim=1) :: a\n";
 
 /// Returns the specified statements and the findings for a subroutine in which a specification precedes `lines`.
-fn before(lines: &str) -> (Vec<String>, Vec<(&'static str, String)>) {
-    attached(&format!("subroutine s(a, b, n)\n integer :: n, i\n real :: a(n), b(n)\n{SAID}{lines}end subroutine\n"))
+fn attached_before(lines: &str) -> (Vec<String>, Vec<(&'static str, String)>) {
+    attached(&format!(
+        "subroutine s(a, b, n)\n integer :: n, i\n real :: a(n), b(n)\n{SPECIFICATION}{lines}end subroutine\n"
+    ))
 }
 
 #[test]
 fn a_specification_belongs_to_the_assignment_that_follows() {
     let expected = (vec!["b(i) = a(i)".to_owned()], vec![]);
-    assert_eq!(before(" b(i) = a(i)\n"), expected);
+    assert_eq!(attached_before(" b(i) = a(i)\n"), expected);
     // Blank lines, remarks and other specifications may come between.
-    assert_eq!(before("\n ! a remark\n\n b(i) = a(i)\n"), expected);
-    let (statements, findings) = before("!= access pointed(dim=1) :: b\n b(i) = a(i)\n");
+    assert_eq!(attached_before("\n ! a remark\n\n b(i) = a(i)\n"), expected);
+    let (statements, findings) = attached_before("!= access pointed(dim=1) :: b\n b(i) = a(i)\n");
     assert_eq!((statements, findings), (vec!["b(i) = a(i)".to_owned(); 2], vec![]));
     // The action of a one-line IF counts too.
-    assert_eq!(before(" if (i > 1) b(i) = a(i)\n").0, ["if (i > 1) b(i) = a(i)"]);
+    assert_eq!(attached_before(" if (i > 1) b(i) = a(i)\n").0, ["if (i > 1) b(i) = a(i)"]);
     let fixed = "      SUBROUTINE S(A, B, I)\n      REAL A(9), B(9)\nC= stencil pointed(dim=1) :: A\n      B(I) = A(I)\n      END\n";
     assert_eq!(attached_in("s.f", fixed).0, ["B(I) = A(I)"]);
 }
 
 #[test]
 fn a_specification_above_a_construct_speaks_of_all_of_it() {
-    assert_eq!(before(" do i = 1, n\n  b(i) = a(i)\n end do\n"), (vec!["do i = 1, n … end do".to_owned()], vec![]));
-    assert_eq!(before(" where (a > 0)\n  b = a\n end where\n").0, ["where (a > 0) … end where"]);
+    assert_eq!(
+        attached_before(" do i = 1, n\n  b(i) = a(i)\n end do\n"),
+        (vec!["do i = 1, n … end do".to_owned()], vec![])
+    );
+    assert_eq!(attached_before(" where (a > 0)\n  b = a\n end where\n").0, ["where (a > 0) … end where"]);
     // An IF construct is not an array computation, and a statement inside a construct does not head it.
     for lines in [" if (n > 1) then\n b(1) = a(1)\n end if\n", " end do\n", " call t\n", " end do\n b(1) = a(1)\n"] {
-        let (statements, findings) = before(lines);
+        let (statements, findings) = attached_before(lines);
         assert_eq!((statements.len(), findings[0].0), (0, "S006"), "{lines}");
     }
 }
@@ -81,11 +86,15 @@ fn a_specification_above_a_construct_speaks_of_all_of_it() {
 #[test]
 fn unattached_items_are_reported() {
     let specification = "stencil readOnce, pointed(dim=1) :: a".to_owned();
-    assert_eq!(before(""), (vec![], vec![("S006", specification.clone())]));
-    assert_eq!(before(" b(i) ?= a(i)\n"), (vec![], vec![("S006", specification.clone())]));
+    assert_eq!(attached_before(""), (vec![], vec![("S006", specification.clone())]));
+    assert_eq!(attached_before(" b(i) ?= a(i)\n"), (vec![], vec![("S006", specification.clone())]));
     // After the last statement, and after a statement on the same line.
-    assert_eq!(attached(&format!("program p\nend program\n{SAID}")), (vec![], vec![("S006", specification.clone())]));
-    let after = attached(&format!("program p\n real :: a(1), b(1)\n b(1) = a(1) {SAID} b(1) = a(1)\nend program\n"));
+    assert_eq!(
+        attached(&format!("program p\nend program\n{SPECIFICATION}")),
+        (vec![], vec![("S006", specification.clone())])
+    );
+    let after =
+        attached(&format!("program p\n real :: a(1), b(1)\n b(1) = a(1) {SPECIFICATION} b(1) = a(1)\nend program\n"));
     assert_eq!(after, (vec![], vec![("S006", specification)]));
 }
 
@@ -96,7 +105,7 @@ fn a_malformed_specification_is_found_at_its_fault_and_counted() {
         let findings: Vec<_> = result.findings.iter().map(|finding| finding_text(scopes, finding)).collect();
         assert_eq!(findings, [("S001", "0".to_owned()), ("S001", String::new())]);
         // One of these is not a declaration.
-        assert_eq!((result.lost, result.attached.len()), (1, 0));
+        assert_eq!((result.invalid_count, result.attached.len()), (1, 0));
     });
 }
 
@@ -125,7 +134,7 @@ end module
             result.regions.all().iter().map(|(region, _)| region.declaration.name.text.clone()).collect();
         assert_eq!(names, ["outside", "r", "q"]);
         let [in_s, in_t] = result.attached.as_slice() else { panic!("there are two specifications") };
-        let is_known = |name: &str, attached: &Attached, order: usize| {
+        let is_known = |name: &str, attached: &AttachedSpecification, order: usize| {
             let parsed = parse(format!("stencil {name} :: a").as_bytes()).expect("it is a specification");
             let SpecificationLine::Specification(specification) = parsed.line else { panic!("it is no declaration") };
             scopes.denote(&specification.region, 2, &[], attached.unit, order).is_ok()
@@ -140,8 +149,11 @@ end module
             .iter()
             .map(|attached| (&attached.specification.region, attached.unit, attached.order))
             .collect();
-        let unused: Vec<&str> =
-            scopes.unused(regions.into_iter()).iter().map(|region| region.declaration.name.text.as_str()).collect();
+        let unused: Vec<&str> = scopes
+            .unused_variables(regions.into_iter())
+            .iter()
+            .map(|region| region.declaration.name.text.as_str())
+            .collect();
         assert_eq!(unused, ["outside"]);
     });
 }
@@ -154,7 +166,7 @@ fn a_region_variable_has_one_meaning_in_a_scope() {
         let findings: Vec<_> = result.findings.iter().map(|finding| finding_text(scopes, finding)).collect();
         let expected = [("S003", "R".to_owned()), ("S003", "q".to_owned()), ("S002", "y".to_owned())];
         assert_eq!(findings, expected);
-        assert_eq!((result.regions.all().len(), result.lost), (1, 0));
+        assert_eq!((result.regions.all().len(), result.invalid_count), (1, 0));
     });
 }
 
@@ -162,7 +174,7 @@ fn a_region_variable_has_one_meaning_in_a_scope() {
 fn a_specification_in_an_inactive_branch_is_reported_there() {
     let text = "subroutine s\n#ifdef NO\n  != stencil pointed(dim=1) :: a\n  ! a remark on a stencil\n  !> an access to it\n#endif\nend\n";
     with_scopes("s.F90", text, |_, scopes| {
-        let spans = inactive(scopes.tree);
+        let spans = inactive_specifications(scopes.tree);
         let texts: Vec<&[u8]> = spans.iter().map(|&span| scopes.tree.source.texts.bytes(span)).collect();
         assert_eq!(texts, [b"stencil pointed(dim=1) :: a"]);
     });
@@ -174,7 +186,7 @@ fn other_lines_take_the_sign_and_the_place_of_the_first() {
         "subroutine s(a, b)\n real :: a(9), b(9)\n   !> stencil &\n   !> & pointed(dim=1) :: a\n b(1) = a(1)\nend\n";
     with_scopes("p.f90", text, |result, scopes| {
         let lines = CommentLines::from_text(scopes.tree, &result.attached[0].text).expect("it has lines of its own");
-        let change = lines.instead(&["one".to_owned(), "two".to_owned()]);
+        let change = lines.replacement(&["one".to_owned(), "two".to_owned()]);
         assert_eq!((change.first_line, change.line_count), (3, 2));
         assert_eq!(change.lines, [b"   !> one".to_vec(), b"   !> two".to_vec()]);
     });

@@ -8,9 +8,9 @@ use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
 use super::check;
-use super::input::{CheckInput, CheckRequest, Checked, ClaimFilter, Require};
-use crate::computations::FileFunctions;
-use crate::{Depth, StencilOptions, Stencils, summarise};
+use super::input::{CheckInput, CheckRequest, CheckedFile, ClaimFilter, Require};
+use crate::computations::FileReadSummaries;
+use crate::{AnalysisDepth, StencilOptions, Stencils, summarise};
 
 /// The options of `check`.
 #[derive(Clone, Debug, Default)]
@@ -34,9 +34,9 @@ pub struct CheckOutcome {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct SpecificationVerdicts {
     /// Number of stencil and access specifications among the comments.
-    pub specifications: usize,
+    pub specification_count: usize,
     /// Number of specifications that were verified and hold.
-    pub holding: usize,
+    pub holding_count: usize,
     /// The location of each attached specification, and whether it holds.
     attached: Vec<(Location, bool)>,
 }
@@ -44,7 +44,7 @@ pub struct SpecificationVerdicts {
 impl SpecificationVerdicts {
     /// Adds the verdicts of another preprocessor configuration. A specification holds if it holds in every
     /// configuration that contains it.
-    pub fn add(&mut self, view: &FileView<'_>, other_verdicts: SpecificationVerdicts) {
+    pub fn add_configuration(&mut self, view: &FileView<'_>, other_verdicts: SpecificationVerdicts) {
         let other_verdicts = other_verdicts.attached;
         let mut verdict_by_location: FxHashMap<Location, bool> = other_verdicts.iter().cloned().collect();
         for (location, verdict) in &mut self.attached {
@@ -54,11 +54,11 @@ impl SpecificationVerdicts {
             other_verdicts.into_iter().filter(|(location, _)| verdict_by_location.contains_key(location))
         {
             // The primary configuration has already counted the specifications in inactive branches of included files.
-            self.specifications += usize::from(view.texts().of_path(&location.path).is_none());
+            self.specification_count += usize::from(view.texts().find_by_path(&location.path).is_none());
             self.attached.push((location, verdict));
         }
-        self.specifications = self.specifications.max(self.attached.len());
-        self.holding = self.attached.iter().filter(|(_, is_satisfied)| *is_satisfied).count();
+        self.specification_count = self.specification_count.max(self.attached.len());
+        self.holding_count = self.attached.iter().filter(|(_, is_satisfied)| *is_satisfied).count();
     }
 }
 
@@ -74,24 +74,24 @@ impl Analysis for Check {
     /// Empty, because `infer` lists the rules of all stencil analyses.
     const RULES: &'static [&'static Rule] = &[];
     type Options = CheckOptions;
-    type Summary = FileFunctions;
+    type Summary = FileReadSummaries;
     type Outcome = CheckOutcome;
 
     fn new(options: CheckOptions) -> Self {
         Check { stencils: Stencils::new(options.stencils), require: options.require }
     }
 
-    fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileFunctions>) -> FileFunctions {
+    fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
         summarise(view, summaries)
     }
 
-    fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileFunctions>) -> CheckOutcome {
+    fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> CheckOutcome {
         self.check(view, context, None)
     }
 
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> CheckOutcome) -> CheckOutcome {
         let (mut merged, other_outcomes) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
-        other_outcomes.into_iter().for_each(|outcome| merged.verdicts.add(view, outcome.verdicts));
+        other_outcomes.into_iter().for_each(|outcome| merged.verdicts.add_configuration(view, outcome.verdicts));
         merged
     }
 }
@@ -102,40 +102,40 @@ impl Check {
     pub fn check(
         &self,
         view: &FileView<'_>,
-        context: &Context<'_, FileFunctions>,
+        context: &Context<'_, FileReadSummaries>,
         filter: Option<&ClaimFilter<'_>>,
     ) -> CheckOutcome {
         let depth = match self.require {
-            Require::Nontrivial | Require::All => Depth::Inference,
-            Require::Nothing => Depth::Specified,
+            Require::Nontrivial | Require::All => AnalysisDepth::Inference,
+            Require::Nothing => AnalysisDepth::Specified,
         };
-        let file = self.stencils.file(view, context, depth);
+        let file = self.stencils.analyse_file(view, context, depth);
         let request = CheckRequest {
             require: self.require,
             registry: self.stencils.options.rules,
             levels: &self.stencils.options.levels,
-            is_checked_itself: &|included| context.project.is_given(included),
-            only: filter,
+            is_input_file: &|included| context.project.contains_file(included),
+            filter,
         };
         let scopes = file.scopes();
         let front_end = view.front_end_findings();
-        let Checked { findings, specifications, holding: holding_count, verdicts, .. } =
+        let CheckedFile { findings, specification_count: specifications, holding_count, verdicts, .. } =
             check(file.check_input(&scopes), &mut self.stencils.solver(), request, front_end);
         CheckOutcome {
             findings,
-            verdicts: SpecificationVerdicts { specifications, holding: holding_count, attached: verdicts },
+            verdicts: SpecificationVerdicts { specification_count: specifications, holding_count, attached: verdicts },
         }
     }
 
     /// Calls `action` on the specifications and computations of a file and on a solver, so that another analysis can use
     /// them.
-    pub fn with_subject<R>(
+    pub fn with_check_input<R>(
         &self,
         view: &FileView<'_>,
-        context: &Context<'_, FileFunctions>,
+        context: &Context<'_, FileReadSummaries>,
         action: impl FnOnce(CheckInput<'_>, &mut dyn Solver) -> R,
     ) -> R {
-        let file = self.stencils.file(view, context, Depth::Specified);
+        let file = self.stencils.analyse_file(view, context, AnalysisDepth::Specified);
         let scopes = file.scopes();
         action(file.check_input(&scopes), &mut self.stencils.solver())
     }

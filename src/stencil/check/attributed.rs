@@ -11,28 +11,36 @@ use crate::spec::Region;
 #[derive(Clone, Debug, Default)]
 pub(super) struct CommentEdit {
     /// The arrays to remove from the comment, identified by the offsets of their names in its text.
-    pub dropped: BTreeSet<usize>,
+    pub removed_arrays: BTreeSet<usize>,
     /// The specifications to add next to the comment.
-    pub added: Vec<String>,
+    pub added_specifications: Vec<String>,
     /// A shorter region expression that replaces the comment's region, for the arrays that remain in the comment.
     pub region: Option<Region>,
     /// The offsets of the obsolete keywords to replace.
-    pub old_words: BTreeSet<usize>,
+    pub obsolete_keywords: BTreeSet<usize>,
 }
 
 impl CommentEdit {
     /// Returns whether the edit leaves the comment unchanged.
     pub(super) fn is_empty(&self) -> bool {
-        self.dropped.is_empty() && self.added.is_empty() && self.region.is_none() && self.old_words.is_empty()
+        self.removed_arrays.is_empty()
+            && self.added_specifications.is_empty()
+            && self.region.is_none()
+            && self.obsolete_keywords.is_empty()
     }
 
     /// Adds the edits that another finding proposes for the same comment.
-    pub(super) fn join(&mut self, other: &CommentEdit) {
-        self.dropped.extend(&other.dropped);
+    pub(super) fn merge(&mut self, other: &CommentEdit) {
+        self.removed_arrays.extend(&other.removed_arrays);
         // Several findings on one array may add the same specification.
-        let new = other.added.iter().filter(|text| !self.added.contains(text)).cloned().collect::<Vec<_>>();
-        self.added.extend(new);
-        self.old_words.extend(&other.old_words);
+        let new = other
+            .added_specifications
+            .iter()
+            .filter(|text| !self.added_specifications.contains(text))
+            .cloned()
+            .collect::<Vec<_>>();
+        self.added_specifications.extend(new);
+        self.obsolete_keywords.extend(&other.obsolete_keywords);
         if self.region.is_none() {
             self.region.clone_from(&other.region);
         }
@@ -55,7 +63,7 @@ pub(super) struct AttributedFinding {
 
 impl AttributedFinding {
     /// Creates a finding that concerns the given comments above the statement `anchor`, and proposes no edits yet.
-    pub(super) fn at_statement(
+    pub(super) fn for_statement(
         finding: Finding,
         anchor: StatementId,
         comments: impl IntoIterator<Item = usize>,

@@ -5,37 +5,35 @@ use camfort_solve::Solver;
 use super::claim::{self, Claim};
 use super::conformance;
 use super::input::CheckInput;
-use super::locate::locate;
-use crate::attach::Attached;
-use crate::computations::{ArrayAccess, Computation, Undescribed};
+use super::locate::locate_claim;
+use crate::attach::AttachedSpecification;
+use crate::computations::{ArrayAccess, Computation, UndescribedArray};
 
 /// A claim of one specification about one array, with its verdict.
 #[derive(Clone, Copy, Debug)]
 pub struct CheckedClaim<'s> {
     /// The computation that the specification describes, with its reads of the array. It is `None` if no computation
     /// reads an array with this name.
-    pub read: Option<(&'s Computation, Result<&'s ArrayAccess, &'s Undescribed>)>,
+    pub read: Option<(&'s Computation, Result<&'s ArrayAccess, &'s UndescribedArray>)>,
     /// Whether the claim holds, regardless of other claims on the same array.
     pub holds: bool,
 }
 
 /// Returns the claims of one specification, one for each array that it names.
-pub fn claims<'s>(
+pub fn check_specification_claims<'s>(
     input: CheckInput<'s>,
     number: usize,
-    attached: &'s Attached,
+    attached: &'s AttachedSpecification,
     solver: &mut dyn Solver,
 ) -> Vec<CheckedClaim<'s>> {
     let mut is_satisfied = |claim: Claim<'s>| {
         let Ok(access) = claim.access() else { return false };
         let denoted_claim = claim::denote(input, claim);
         denoted_claim
-            .is_ok_and(|denoted_claim| conformance::violation_of(access.into(), &denoted_claim, solver).is_none())
+            .is_ok_and(|denoted_claim| conformance::claim_violation(access.into(), &denoted_claim, solver).is_none())
     };
-    let check_variable = |variable| match locate(input, number, attached, variable) {
-        Ok(claim) => {
-            CheckedClaim { read: Some((claim.computation, claim.array.described)), holds: is_satisfied(claim) }
-        }
+    let check_variable = |variable| match locate_claim(input, number, attached, variable) {
+        Ok(claim) => CheckedClaim { read: Some((claim.computation, claim.array.access)), holds: is_satisfied(claim) },
         Err(_) => CheckedClaim { read: None, holds: false },
     };
     attached.specification.variables.iter().map(check_variable).collect()

@@ -4,17 +4,17 @@ use camfort_diagnostics::Finding;
 use camfort_semantics::values::ArrayKey;
 
 use super::input::CheckInput;
-use crate::attach::{Attached, denote_finding};
-use crate::computations::{ArrayAccess, Computation, Undescribed};
-use crate::spec::{Approximation, Denotation, DenoteError, SpelledName, on_paper};
+use crate::attach::{AttachedSpecification, denote_finding};
+use crate::computations::{ArrayAccess, Computation, UndescribedArray};
+use crate::spec::{Approximation, Denotation, DenoteError, SpelledName, to_paper_model};
 
 /// The part of a specification that describes one array.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Claim<'s> {
     /// The index of the specification among the attached specifications of the file.
-    pub number: usize,
+    pub specification_index: usize,
     /// The specification that makes this claim.
-    pub attached: &'s Attached,
+    pub attached: &'s AttachedSpecification,
     /// The array's name as written in the specification.
     pub variable: &'s SpelledName,
     pub computation: &'s Computation,
@@ -27,28 +27,28 @@ pub(super) struct Claim<'s> {
 pub(super) struct DenotedClaim<'s> {
     pub claim: Claim<'s>,
     /// The set of offsets that the claim's region denotes.
-    pub meaning: Denotation,
+    pub denotation: Denotation,
 }
 
 impl<'s> Claim<'s> {
     /// Returns the array reads that this claim is compared with, or the reason why they cannot be described. For an
     /// `atMost` claim, a dimension with an unknown index may be left unconstrained.
-    pub(super) fn access(&self) -> Result<&'s ArrayAccess, &'s Undescribed> {
+    pub(super) fn access(&self) -> Result<&'s ArrayAccess, &'s UndescribedArray> {
         let is_upper = self.attached.specification.approximation == Approximation::AtMost;
-        self.array.described.or_else(|undescribed| undescribed.at_most().filter(|_| is_upper).ok_or(undescribed))
+        self.array.access.or_else(|undescribed| undescribed.upper_bound().filter(|_| is_upper).ok_or(undescribed))
     }
 }
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ComputationArray<'s> {
     /// The reads of the array, or the reason why they cannot be described.
-    pub described: Result<&'s ArrayAccess, &'s Undescribed>,
+    pub access: Result<&'s ArrayAccess, &'s UndescribedArray>,
 }
 
 impl<'s> ComputationArray<'s> {
     /// Returns the key that identifies the array within its computation.
     pub(super) fn key(&self) -> &'s ArrayKey {
-        match self.described {
+        match self.access {
             Ok(access) => &access.array,
             Err(undescribed) => &undescribed.array,
         }
@@ -56,7 +56,7 @@ impl<'s> ComputationArray<'s> {
 
     /// The array's name as spelt in the first read.
     pub(super) fn spelling(&self) -> &str {
-        match self.described {
+        match self.access {
             Ok(access) => &access.spelling,
             Err(undescribed) => &undescribed.spelling,
         }
@@ -70,7 +70,7 @@ impl<'s> ComputationArray<'s> {
 }
 
 pub(super) fn arrays(computation: &Computation) -> impl Iterator<Item = ComputationArray<'_>> {
-    computation.arrays.iter().map(|array| ComputationArray { described: array.as_ref() })
+    computation.arrays.iter().map(|array| ComputationArray { access: array.as_ref() })
 }
 
 /// Evaluates the region of a claim for the claim's array.
@@ -80,11 +80,11 @@ pub(super) fn arrays(computation: &Computation) -> impl Iterator<Item = Computat
 /// The finding S002 or S005, if the region has an unknown variable or an invalid dimension.
 pub(super) fn denote<'s>(input: CheckInput<'s>, claim: Claim<'s>) -> Result<DenotedClaim<'s>, Box<Finding>> {
     let (rank, default_axes) = match claim.access() {
-        Ok(access) => (access.usual.len(), access.usual.as_slice()),
+        Ok(access) => (access.default_dimensions.len(), access.default_dimensions.as_slice()),
         Err(undescribed) => (undescribed.classified.first().map_or(0, |read| read.coordinates.len()), &[][..]),
     };
-    match meaning(input, claim.attached, rank, default_axes) {
-        Ok(meaning) => Ok(DenotedClaim { claim, meaning }),
+    match evaluate_region(input, claim.attached, rank, default_axes) {
+        Ok(meaning) => Ok(DenotedClaim { claim, denotation: meaning }),
         Err(error) => Err(Box::new(denote_finding(input.scopes.tree, &claim.attached.text, &error))),
     }
 }
@@ -95,16 +95,16 @@ pub(super) fn denote<'s>(input: CheckInput<'s>, claim: Claim<'s>) -> Result<Deno
 /// # Errors
 ///
 /// If a region variable or a dimension is invalid.
-pub(super) fn meaning(
+pub(super) fn evaluate_region(
     input: CheckInput<'_>,
-    attached: &Attached,
+    attached: &AttachedSpecification,
     rank: usize,
     default_axes: &[Option<usize>],
 ) -> Result<Denotation, DenoteError> {
     let meaning =
         input.scopes.denote(&attached.specification.region, rank, default_axes, attached.unit, attached.order)?;
     Ok(match input.paper {
-        true => Denotation { union: on_paper(&meaning.union), ..meaning },
+        true => Denotation { union: to_paper_model(&meaning.union), ..meaning },
         false => meaning,
     })
 }

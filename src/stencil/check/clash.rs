@@ -12,14 +12,14 @@ use crate::spec::Approximation;
 /// Checks whether a claim repeats (S007) or contradicts (S008) an earlier claim on the same array, and if so returns
 /// the finding and the earlier claim. If the solver cannot decide, nothing is reported and each claim is checked
 /// separately.
-pub(super) fn clash(
+pub(super) fn find_clash(
     input: CheckInput<'_>,
     earlier: &[DenotedClaim<'_>],
     claim: &DenotedClaim<'_>,
     solver: &mut dyn Solver,
 ) -> Option<(Finding, usize)> {
     earlier.iter().enumerate().find_map(|(index, earlier_claim)| {
-        let (rule, message) = match relation(earlier_claim, claim, solver)? {
+        let (rule, message) = match clash_between(earlier_claim, claim, solver)? {
             Clash::Repetition => (&rules::DUPLICATE_SPECIFICATION, "is specified twice, in the same way"),
             Clash::Contradiction(message) => (&rules::CONTRADICTORY_SPECIFICATIONS, message),
         };
@@ -38,7 +38,7 @@ enum Clash {
     Contradiction(&'static str),
 }
 
-fn relation(first: &DenotedClaim<'_>, second: &DenotedClaim<'_>, solver: &mut dyn Solver) -> Option<Clash> {
+fn clash_between(first: &DenotedClaim<'_>, second: &DenotedClaim<'_>, solver: &mut dyn Solver) -> Option<Clash> {
     use Approximation::{AtLeast, AtMost, Exact};
     let (first_specification, two) = (&first.claim.attached.specification, &second.claim.attached.specification);
     if first_specification.kind != two.kind {
@@ -47,7 +47,7 @@ fn relation(first: &DenotedClaim<'_>, second: &DenotedClaim<'_>, solver: &mut dy
     if first_specification.read_once != two.read_once {
         return Some(Clash::Contradiction("is specified with and without 'readOnce'"));
     }
-    let (left, right) = (first.meaning.union.to_index(), second.meaning.union.to_index());
+    let (left, right) = (first.denotation.union.to_index(), second.denotation.union.to_index());
     let (smaller, larger) = match (first_specification.approximation, two.approximation) {
         (Exact, Exact) | (AtLeast, AtLeast) | (AtMost, AtMost) => {
             return match compare(solver, &left, &right) {

@@ -10,33 +10,33 @@ use super::claim::DenotedClaim;
 use super::fix;
 use super::input::{CheckInput, CheckRequest, Require};
 use super::rewrite::last_of_inferred_group;
-use crate::attach::{finding, inactive, span_of, whole_span};
-use crate::infer::{Covered, InferredSpecification, remaining};
+use crate::attach::{finding, inactive_specifications, span_of, whole_span};
+use crate::infer::{CoveredArrays, InferredSpecification, without_covered};
 use crate::rules;
-use crate::spec::{OldSpelling, Region, SpecificationText, is_declaration, shorter};
+use crate::spec::{OldSpelling, Region, SpecificationText, is_declaration, shorter_region};
 
 /// Returns the findings for malformed or unattached specification comments, unused region variables (S004) and obsolete
 /// keywords (S017).
-pub(super) fn findings(input: CheckInput<'_>) -> Vec<AttributedFinding> {
+pub(super) fn comment_findings(input: CheckInput<'_>) -> Vec<AttributedFinding> {
     let tree = input.scopes.tree;
     let mut findings: Vec<AttributedFinding> =
         input.specifications.findings.iter().cloned().map(AttributedFinding::unattached).collect();
     for (number, attached) in input.specifications.attached.iter().enumerate() {
-        let old_words = old_words(tree, &attached.text, &attached.old_spellings);
+        let old_words = obsolete_keyword_findings(tree, &attached.text, &attached.old_spellings);
         findings.extend(old_words.zip(&attached.old_spellings).map(|(finding, word)| {
-            let edit = CommentEdit { old_words: [word.offset].into(), ..CommentEdit::default() };
+            let edit = CommentEdit { obsolete_keywords: [word.offset].into(), ..CommentEdit::default() };
             AttributedFinding { finding, anchor: Some(attached.statement), array: None, edits: [(number, edit)].into() }
         }));
     }
     for (declared, _) in input.specifications.regions.all() {
-        findings.extend(old_words(tree, &declared.text, &declared.old_spellings).map(|mut finding| {
+        findings.extend(obsolete_keyword_findings(tree, &declared.text, &declared.old_spellings).map(|mut finding| {
             finding.fix = fix::declaration_fix(tree, declared);
             AttributedFinding::unattached(finding)
         }));
     }
     let attached = input.specifications.attached.iter();
     let regions = attached.map(|attached| (&attached.specification.region, attached.unit, attached.order));
-    for declared in input.scopes.unused(regions) {
+    for declared in input.scopes.unused_variables(regions) {
         let message = format!("Region variable '{}' is never used", declared.declaration.name.text);
         findings.push(AttributedFinding::unattached(finding(
             tree,
@@ -50,20 +50,20 @@ pub(super) fn findings(input: CheckInput<'_>) -> Vec<AttributedFinding> {
 
 /// Returns the findings for specifications in inactive preprocessor branches (S009), and the number of `stencil` and
 /// `access` specifications in those branches.
-pub(super) fn in_inactive_branches(tree: &Tree, request: CheckRequest<'_>) -> (Vec<AttributedFinding>, usize) {
+pub(super) fn inactive_branch_findings(tree: &Tree, request: CheckRequest<'_>) -> (Vec<AttributedFinding>, usize) {
     let message = "The specification is not checked, because no configuration compiles its branch";
     let texts = &tree.source.texts;
     let is_checked_with_file = |span: &Span| {
         let path = &texts.text_at(span.start).path;
-        *path == texts.root().path || !(request.is_checked_itself)(path)
+        *path == texts.root().path || !(request.is_input_file)(path)
     };
-    let spans: Vec<Span> = inactive(tree).into_iter().filter(is_checked_with_file).collect();
+    let spans: Vec<Span> = inactive_specifications(tree).into_iter().filter(is_checked_with_file).collect();
     let specifications = spans.iter().filter(|span| !is_declaration(texts.bytes(**span))).count();
     let findings = spans.into_iter().map(|span| finding(tree, &rules::INACTIVE_SPECIFICATION, span, message));
     (findings.map(AttributedFinding::unattached).collect(), specifications)
 }
 
-fn old_words<'t>(
+fn obsolete_keyword_findings<'t>(
     tree: &'t Tree,
     text: &'t SpecificationText,
     words: &'t [OldSpelling],
@@ -75,8 +75,8 @@ fn old_words<'t>(
 }
 
 /// If a specification's region can be written more briefly, returns the S021 finding and the shorter region.
-pub(super) fn overlong(input: CheckInput<'_>, claim: &DenotedClaim<'_>) -> Option<(Finding, Region)> {
-    let region = shorter(&claim.meaning)?;
+pub(super) fn overlong_finding(input: CheckInput<'_>, claim: &DenotedClaim<'_>) -> Option<(Finding, Region)> {
+    let region = shorter_region(&claim.denotation)?;
     let message = format!("The specification can be shortened to '{region}'");
     let span = whole_span(&claim.claim.attached.text);
     Some((finding(input.scopes.tree, &rules::OVERLONG_SPECIFICATION, span, message), region))
@@ -84,9 +84,9 @@ pub(super) fn overlong(input: CheckInput<'_>, claim: &DenotedClaim<'_>) -> Optio
 
 /// Returns an S020 finding for each computation that lacks a required specification. `earlier_findings` holds the findings so
 /// far, so that fixes can avoid the comments that those findings edit.
-pub(super) fn missing(
+pub(super) fn missing_specification_findings(
     input: CheckInput<'_>,
-    covered: &Covered,
+    covered: &CoveredArrays,
     require: Require,
     earlier_findings: &[AttributedFinding],
 ) -> Vec<AttributedFinding> {
@@ -102,7 +102,7 @@ pub(super) fn missing(
         let covered = covered.get(&computation.statement);
         let required: Vec<_> = computation.specifications.iter().filter(is_required).collect();
         let texts: Vec<String> =
-            required.iter().filter_map(|specification| remaining(specification, covered)).collect();
+            required.iter().filter_map(|specification| without_covered(specification, covered)).collect();
         if texts.is_empty() {
             continue;
         }
@@ -118,10 +118,10 @@ pub(super) fn missing(
         let message = format!("No specification for {}", names.join(", "));
         let mut finding = finding(input.scopes.tree, &rules::MISSING_SPECIFICATION, computation.span, message);
         finding.notes.extend(texts.iter().cloned().map(Note::Inferred));
-        let mut missing = AttributedFinding::at_statement(finding, computation.statement, []);
-        match last_of_inferred_group(input, computation.above, &in_question) {
-            Some(number) => missing.edits.entry(number).or_default().added = texts,
-            None => missing.finding.fix = fix::insertion(input, computation, &texts),
+        let mut missing = AttributedFinding::for_statement(finding, computation.statement, []);
+        match last_of_inferred_group(input, computation.insertion_statement, &in_question) {
+            Some(number) => missing.edits.entry(number).or_default().added_specifications = texts,
+            None => missing.finding.fix = fix::insertion_fix(input, computation, &texts),
         }
         findings.push(missing);
     }

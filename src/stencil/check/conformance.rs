@@ -1,6 +1,6 @@
 //! Decides whether the reads of one array satisfy the claims that the comments above the statement make about it.
 
-use camfort_math::region::{Interval, Unf};
+use camfort_math::region::{Interval, UnionNormalForm};
 use camfort_solve::{Answer, Solver};
 
 use super::claim::DenotedClaim;
@@ -42,7 +42,7 @@ pub(super) enum Violation {
         dimension: usize,
     },
     /// The claim has `readOnce`, but an element is read twice (S012).
-    Repeated,
+    RepeatedRead,
     /// The offsets that are read differ from the specified region (S010). At least one example offset is present.
     Region {
         /// An index vector that the code reads but the specification does not allow.
@@ -60,31 +60,31 @@ pub(super) enum Violation {
         not_read: Option<Vec<i64>>,
     },
     /// No element is read twice, but the claim lacks `readOnce` (S011).
-    NotReadOnce,
+    MissingReadOnce,
 }
 
 impl Violation {
     /// Returns whether changing the array references in the code could remove the violation.
-    pub(super) fn is_of_reads(&self) -> bool {
+    pub(super) fn is_fixable_in_code(&self) -> bool {
         match self {
             Violation::Direction { .. }
-            | Violation::Repeated
+            | Violation::RepeatedRead
             | Violation::Region { .. }
             | Violation::FixedIndex { .. } => true,
-            Violation::Kind | Violation::Undecided(_) | Violation::NotReadOnce => false,
+            Violation::Kind | Violation::Undecided(_) | Violation::MissingReadOnce => false,
         }
     }
 
     /// Returns the priority of the violation. For each array, only the violation with the lowest number is reported.
-    fn rank(&self) -> u8 {
+    fn priority(&self) -> u8 {
         match self {
             Violation::Kind => 0,
             Violation::Direction { .. } => 1,
-            Violation::Repeated => 2,
+            Violation::RepeatedRead => 2,
             Violation::Region { .. } => 3,
             Violation::Undecided(_) => 4,
             Violation::FixedIndex { .. } => 5,
-            Violation::NotReadOnce => 6,
+            Violation::MissingReadOnce => 6,
         }
     }
 }
@@ -98,8 +98,8 @@ pub(super) fn first_violation(
 ) -> Option<(Violation, usize)> {
     let mut worst: Option<(Violation, usize)> = None;
     for (index, claim) in claims.iter().enumerate() {
-        let Some(violation) = violation_of(reads, claim, solver) else { continue };
-        if worst.as_ref().is_none_or(|(worst_violation, _)| violation.rank() < worst_violation.rank()) {
+        let Some(violation) = claim_violation(reads, claim, solver) else { continue };
+        if worst.as_ref().is_none_or(|(worst_violation, _)| violation.priority() < worst_violation.priority()) {
             worst = Some((violation, index));
         }
     }
@@ -107,50 +107,50 @@ pub(super) fn first_violation(
 }
 
 /// Returns how an array's reads violate one claim, or `None` if the claim holds.
-pub(super) fn violation_of(
+pub(super) fn claim_violation(
     reads: ArrayReads<'_>,
     claim: &DenotedClaim<'_>,
     solver: &mut dyn Solver,
 ) -> Option<Violation> {
-    violation(reads, &claim.claim.attached.specification, &claim.meaning.union, solver)
+    specification_violation(reads, &claim.claim.attached.specification, &claim.denotation.union, solver)
 }
 
 /// Returns how the reads violate a specification whose region is already evaluated, or `None` if the specification
 /// holds.
-pub(super) fn violation(
+pub(super) fn specification_violation(
     array_reads: ArrayReads<'_>,
     specification: &Specification,
-    region: &Unf<Interval>,
+    region: &UnionNormalForm<Interval>,
     solver: &mut dyn Solver,
 ) -> Option<Violation> {
     if specification.kind != array_reads.kind {
         return Some(Violation::Kind);
     }
     let sets = ComparedSets::new(array_reads.reads, region);
-    if let Some(dimension) = sets.other_direction(specification.approximation) {
+    if let Some(dimension) = sets.mismatched_dimension(specification.approximation) {
         return Some(Violation::Direction { dimension });
     }
     if specification.read_once && !array_reads.read_once {
-        return Some(Violation::Repeated);
+        return Some(Violation::RepeatedRead);
     }
-    let violation = match difference(&sets, specification.approximation, solver) {
+    let violation = match find_difference(&sets, specification.approximation, solver) {
         Some(Violation::Region { not_allowed, not_read })
-            if sets.have_fixed()
-                && difference(&sets.with_fixed_alike(), specification.approximation, solver).is_none() =>
+            if sets.has_fixed_index()
+                && find_difference(&sets.with_fixed_merged(), specification.approximation, solver).is_none() =>
         {
             Some(Violation::FixedIndex { not_allowed, not_read })
         }
         violation => violation,
     };
     match violation {
-        None if !specification.read_once && array_reads.read_once => Some(Violation::NotReadOnce),
+        None if !specification.read_once && array_reads.read_once => Some(Violation::MissingReadOnce),
         violation => violation,
     }
 }
 
 /// Finds an index vector that is in only one of two sets: the indices that the code reads, and the specified indices.
 /// Differences that `atMost` or `atLeast` allows are ignored.
-fn difference(sets: &ComparedSets, approximation: Approximation, solver: &mut dyn Solver) -> Option<Violation> {
+fn find_difference(sets: &ComparedSets, approximation: Approximation, solver: &mut dyn Solver) -> Option<Violation> {
     let ComparedSets { code, specified, .. } = sets;
     let mut not_allowed = None;
     let mut not_read = None;

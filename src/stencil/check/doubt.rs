@@ -2,20 +2,20 @@
 //! is then reported as not checked (S018), and never as wrong.
 
 use camfort_semantics::flow::assignment_of;
-use camfort_semantics::names::Doubt;
+use camfort_semantics::names::UnknownReason;
 use camfort_source::Span;
 use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
 use camfort_syntax::{Expression, Identifier, NameTable, Reference, Statement, StatementId};
 
 use super::claim::{Claim, arrays};
 use super::input::CheckInput;
-use crate::computations::{ArrayAccess, Computation, Reason, Undescribed};
+use crate::computations::{ArrayAccess, Computation, Reason, UndescribedArray};
 use crate::spec::SpelledName;
 
 /// Returns a sentence about a name of unknown meaning in the reads of an array, if there is such a name. `is_kind_violation` is
 /// set if the violation is a `stencil` specified as an `access` or the reverse; the assignment's left side is then
 /// searched too.
-pub(super) fn of_described(
+pub(super) fn doubt_about_reads(
     input: CheckInput<'_>,
     claim: &Claim<'_>,
     access: &ArrayAccess,
@@ -23,23 +23,23 @@ pub(super) fn of_described(
 ) -> Option<String> {
     let in_reads = access.reads.iter().find_map(|read| {
         let is_in_read = |span: Span| read.span.encloses(span);
-        doubt(input, claim.computation, read.statement, is_in_read)
+        find_doubt(input, claim.computation, read.statement, is_in_read)
     });
     // A left side with subscripts is an array whatever its declaration.
     let is_bare = |target: &&Reference| target.parts.iter().all(|part| part.lists.is_empty());
     let on_left = || {
         let target = left_side(input, claim.computation).filter(is_bare)?;
-        doubt_of(input, claim.computation.statement, target)
+        reference_doubt(input, claim.computation.statement, target)
     };
-    in_reads.or_else(|| is_kind_violation.then(on_left).flatten()).map(sentence)
+    in_reads.or_else(|| is_kind_violation.then(on_left).flatten()).map(doubt_text)
 }
 
 /// Returns a sentence about a name of unknown meaning that may be the reason why an array's reads cannot be described,
 /// if there is such a name.
-pub(super) fn of_undescribed(
+pub(super) fn doubt_about_undescribed(
     input: CheckInput<'_>,
     computation: &Computation,
-    undescribed: &Undescribed,
+    undescribed: &UndescribedArray,
 ) -> Option<String> {
     let blamed_span = undescribed.span;
     // The reference to a procedure encloses the array that is passed to it.
@@ -47,25 +47,26 @@ pub(super) fn of_undescribed(
     let statements = &input.scopes.tree.statements;
     let mut enclosing_statements =
         statements.iter_enumerated().filter(|(_, statement)| statement.span.encloses(blamed_span));
-    let mut in_blamed_code = || enclosing_statements.find_map(|(id, _)| doubt(input, computation, id, is_blamed));
+    let mut in_blamed_code = || enclosing_statements.find_map(|(id, _)| find_doubt(input, computation, id, is_blamed));
     let may_be_of_bounds = matches!(undescribed.reason, Reason::NonNeighbourIndex | Reason::SymbolicOffset);
-    let on_left = || doubt_of(input, computation.statement, left_side(input, computation)?);
-    in_blamed_code().or_else(|| may_be_of_bounds.then(on_left).flatten()).map(sentence)
+    let on_left = || reference_doubt(input, computation.statement, left_side(input, computation)?);
+    in_blamed_code().or_else(|| may_be_of_bounds.then(on_left).flatten()).map(doubt_text)
 }
 
 /// Returns a sentence about a name of unknown meaning that may explain why a computation does not appear to read a
 /// specified array, if there is such a name.
-pub(super) fn of_not_read(
+pub(super) fn doubt_about_unread(
     input: CheckInput<'_>,
     statement: StatementId,
     computation: Option<&Computation>,
     variable: &SpelledName,
 ) -> Option<String> {
-    let unknown = computation.into_iter().flat_map(arrays).filter_map(|array| array.described.err());
+    let unknown = computation.into_iter().flat_map(arrays).filter_map(|array| array.access.err());
     let mut unknown =
         unknown.filter(|undescribed| matches!(undescribed.reason, Reason::UndeclaredArray | Reason::ProcedureInFlow));
-    let in_flow = computation
-        .and_then(|computation| unknown.find_map(|undescribed| of_undescribed(input, computation, undescribed)));
+    let in_flow = computation.and_then(|computation| {
+        unknown.find_map(|undescribed| doubt_about_undescribed(input, computation, undescribed))
+    });
     let key = variable.key();
     let names = &input.scopes.tree.names;
     let is_named = |reference: &Reference| {
@@ -74,14 +75,14 @@ pub(super) fn of_not_read(
     };
     in_flow.or_else(|| {
         references(input, statement).into_iter().find_map(|(reference, _)| {
-            let unknown_name = is_named(reference).then(|| doubt_of(input, statement, reference)).flatten();
-            unknown_name.map(sentence)
+            let unknown_name = is_named(reference).then(|| reference_doubt(input, statement, reference)).flatten();
+            unknown_name.map(doubt_text)
         })
     })
 }
 
-fn sentence(unknown_name: Doubt) -> String {
-    let Doubt { subject, modules } = unknown_name;
+fn doubt_text(unknown_name: UnknownReason) -> String {
+    let UnknownReason { subject, modules } = unknown_name;
     let quoted: Vec<String> = modules.iter().map(|module| format!("'{module}'")).collect();
     match quoted.split_last() {
         None => format!("{subject} is unknown: no declaration was found"),
@@ -99,12 +100,12 @@ fn left_side<'s>(input: CheckInput<'s>, computation: &Computation) -> Option<&'s
 
 /// Finds the first reference in a statement whose meaning is unknown. Only references whose span `is_candidate` accepts are
 /// considered.
-fn doubt(
+fn find_doubt(
     input: CheckInput<'_>,
     computation: &Computation,
     statement: StatementId,
     is_candidate: impl Fn(Span) -> bool,
-) -> Option<Doubt> {
+) -> Option<UnknownReason> {
     // A loop variable is an integer whatever its declaration.
     let is_counted = |reference: &Reference| {
         let symbol = reference.as_name().and_then(|name| input.scopes.resolved.symbol_at(statement, name.name));
@@ -113,33 +114,33 @@ fn doubt(
     let mut references = references(input, statement)
         .into_iter()
         .filter(|(reference, span)| is_candidate(*span) && !is_counted(reference));
-    references.find_map(|(reference, _)| doubt_of(input, statement, reference))
+    references.find_map(|(reference, _)| reference_doubt(input, statement, reference))
 }
 
-fn doubt_of(input: CheckInput<'_>, statement: StatementId, reference: &Reference) -> Option<Doubt> {
-    input.scopes.resolved.doubt(input.scopes.tree, statement, reference)
+fn reference_doubt(input: CheckInput<'_>, statement: StatementId, reference: &Reference) -> Option<UnknownReason> {
+    input.scopes.resolved.unknown_reason(input.scopes.tree, statement, reference)
 }
 
 /// Returns the references in a statement with their spans.
 fn references<'s>(input: CheckInput<'s>, statement: StatementId) -> Vec<(&'s Reference, Span)> {
     let tree = input.scopes.tree;
-    let mut collector = DoubtCollector { names: &tree.names, found: Vec::new() };
+    let mut collector = ReferenceCollector { names: &tree.names, references: Vec::new() };
     walk_statement(&mut collector, &tree.statements[statement].kind);
-    collector.found
+    collector.references
 }
 
-struct DoubtCollector<'t> {
+struct ReferenceCollector<'t> {
     names: &'t NameTable,
-    found: Vec<(&'t Reference, Span)>,
+    references: Vec<(&'t Reference, Span)>,
 }
 
-impl<'t> Visitor<'t> for DoubtCollector<'t> {
+impl<'t> Visitor<'t> for ReferenceCollector<'t> {
     fn name(&mut self, _: Identifier, _: Access) {}
 
     fn reference(&mut self, reference: &'t Reference, access: Access) {
         if let (Some(first), Some(last)) = (reference.parts.first(), reference.parts.last()) {
             let end = last.lists.last().map_or(last.name.span.end, |list| list.span.end);
-            self.found.push((reference, Span::new(first.name.span.start, end)));
+            self.references.push((reference, Span::new(first.name.span.start, end)));
         }
         walk_reference(self, reference, access);
     }
@@ -149,7 +150,7 @@ impl<'t> Visitor<'t> for DoubtCollector<'t> {
     }
 }
 
-impl<'t> StatementVisitor<'t> for DoubtCollector<'t> {
+impl<'t> StatementVisitor<'t> for ReferenceCollector<'t> {
     fn names(&self) -> &'t NameTable {
         self.names
     }
@@ -158,5 +159,5 @@ impl<'t> StatementVisitor<'t> for DoubtCollector<'t> {
         walk_statement(self, &action.kind);
     }
 
-    fn not_understood(&mut self) {}
+    fn unparsed_statement(&mut self) {}
 }

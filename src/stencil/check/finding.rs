@@ -1,7 +1,7 @@
 //! Turns a verdict into a finding: the fault, its location, the actual reads and a suggested repair.
 
 use camfort_diagnostics::{DataRecord, Finding, Location, Mark, Note, Rule};
-use camfort_math::region::{Component, DecodedIndex, Direction, IntegerSet, Unf};
+use camfort_math::region::{Component, DecodedIndex, Direction, IntegerSet, UnionNormalForm};
 use camfort_source::Span;
 use serde::Serialize;
 
@@ -10,9 +10,9 @@ use super::conformance::Violation;
 use super::input::CheckInput;
 use super::sets::{self, ComparedSets};
 use super::{doubt, notation};
-use crate::attach::{Attached, finding, span_of, whole_span};
+use crate::attach::{AttachedSpecification, finding, span_of, whole_span};
 use crate::computations::{
-    ArrayAccess, Axis, Computation, ConstantNames, LeftSide, Offsets, RelativeRead, Undescribed,
+    ArrayAccess, Axis, Computation, ConstantNames, LeftSide, Offsets, RelativeRead, UndescribedArray,
 };
 use crate::index_record::{IndexRecord, index_record};
 use crate::infer::Approximation;
@@ -20,7 +20,7 @@ use crate::rules;
 use crate::spec::{ComputationKind, SpelledName};
 
 /// The maximum number of references that one finding marks.
-const MAX_MARKED: usize = 4;
+const MAX_MARKED_REFERENCES: usize = 4;
 
 /// An offset in which code and specification differ.
 #[derive(Serialize, Debug)]
@@ -46,9 +46,9 @@ pub(super) fn violation_finding(
 ) -> Finding {
     let claim = &claims[index];
     if !matches!(violation, Violation::Undecided(_))
-        && let Some(explanation) = doubt::of_described(input, &claim.claim, access, *violation == Violation::Kind)
+        && let Some(explanation) = doubt::doubt_about_reads(input, &claim.claim, access, *violation == Violation::Kind)
     {
-        return not_checked(input, &claim.claim, &explanation);
+        return not_checked_finding(input, &claim.claim, &explanation);
     }
     let name = &claim.claim.variable.text;
     let specification = &claim.claim.attached.specification;
@@ -59,11 +59,13 @@ pub(super) fn violation_finding(
                 &rules::KIND_DIFFERS,
                 format!(
                     "The computation is {}, but the specification of '{name}' says {specified_kind}",
-                    a(actual_kind)
+                    kind_with_article(actual_kind)
                 ),
             )
         }
-        Violation::Repeated => (&rules::REPEATED_READ, format!("The same element of '{name}' is read more than once")),
+        Violation::RepeatedRead => {
+            (&rules::REPEATED_READ, format!("The same element of '{name}' is read more than once"))
+        }
         Violation::Region { .. } => {
             (&rules::REGION_DIFFERS, format!("The reads of '{name}' do not match its specification"))
         }
@@ -76,26 +78,26 @@ pub(super) fn violation_finding(
         Violation::Undecided(reason) => {
             (&rules::UNDECIDED, format!("The specification of '{name}' could not be decided: {reason}"))
         }
-        Violation::NotReadOnce => (
+        Violation::MissingReadOnce => (
             &rules::MISSING_READ_ONCE,
             format!("No read of '{name}' is repeated, but the specification does not say 'readOnce'"),
         ),
     };
-    let mut finding = at_computation(input, claim.claim.computation, rule, message);
+    let mut finding = computation_finding(input, claim.claim.computation, rule, message);
     match violation {
         Violation::Region { not_allowed, not_read } | Violation::FixedIndex { not_allowed, not_read } => {
             explain_region(input, &mut finding, claim, access, not_allowed.as_deref(), not_read.as_deref());
         }
         Violation::Direction { dimension } => explain_direction(input, &mut finding, claim, access, *dimension),
-        Violation::Repeated => {
+        Violation::RepeatedRead => {
             mark_specification(input, &mut finding, &claim.claim, "says that nothing is read twice");
             mark_repeated(input, &mut finding, access);
         }
         Violation::Kind => {
             mark_specification(input, &mut finding, &claim.claim, &format!("says {}", specification.kind));
-            finding.remark(why_kind(access.kind));
+            finding.add_remark(kind_explanation(access.kind));
         }
-        Violation::NotReadOnce => {
+        Violation::MissingReadOnce => {
             mark_specification(input, &mut finding, &claim.claim, "says that some element is read twice");
         }
         Violation::Undecided(_) => mark_specification(input, &mut finding, &claim.claim, "not verified"),
@@ -105,19 +107,24 @@ pub(super) fn violation_finding(
 }
 
 /// Returns a finding on the assignment of a computation.
-fn at_computation(input: CheckInput<'_>, computation: &Computation, rule: &'static Rule, message: String) -> Finding {
+fn computation_finding(
+    input: CheckInput<'_>,
+    computation: &Computation,
+    rule: &'static Rule,
+    message: String,
+) -> Finding {
     finding(input.scopes.tree, rule, input.statement_span(computation.statement), message)
 }
 
 /// Returns "a stencil" or "an access", for use in a message.
-fn a(kind: ComputationKind) -> String {
+fn kind_with_article(kind: ComputationKind) -> String {
     match kind {
         ComputationKind::Stencil => format!("a {kind}"),
         ComputationKind::Access => format!("an {kind}"),
     }
 }
 
-fn why_kind(kind: ComputationKind) -> &'static str {
+fn kind_explanation(kind: ComputationKind) -> &'static str {
     match kind {
         ComputationKind::Stencil => "The left side has a subscript that varies with the loop",
         ComputationKind::Access => "The left side has no subscript that varies with the loop",
@@ -147,11 +154,11 @@ fn explain_region(
     not_read: Option<&[i64]>,
 ) {
     let left = &claim.claim.computation.left;
-    let sets = ComparedSets::new(&access.reads, &claim.meaning.union);
+    let sets = ComparedSets::new(&access.reads, &claim.denotation.union);
     let specified =
-        claim.meaning.names.iter().map(|(&(dimension, code), name)| ((dimension - 1, code), name.as_str().into()));
+        claim.denotation.names.iter().map(|(&(dimension, code), name)| ((dimension - 1, code), name.as_str().into()));
     let names: ConstantNames = specified.chain(access.constant_names.clone()).collect();
-    let set = notation::set(&sets.specified, &names);
+    let set = notation::union_text(&sets.specified, &names);
     let verb = match claim.claim.attached.specification.approximation {
         Approximation::AtLeast => "requires",
         Approximation::Exact if not_allowed.is_none() => "requires",
@@ -161,28 +168,29 @@ fn explain_region(
         let codes = witness.iter().enumerate();
         codes.map(|(dimension, &code)| index_record(dimension, code, &names)).collect()
     };
-    let reference = |witness: &[i64]| notation::reference_at(input, left, access, &names, witness).unwrap_or_default();
+    let reference =
+        |witness: &[i64]| notation::reference_text_at(input, left, access, &names, witness).unwrap_or_default();
     if let Some(witness) = not_allowed {
         mark_not_allowed(input, finding, claim, access);
         let record = WitnessRecord { offset: indices(witness), is_read: true, reference: reference(witness) };
-        finding.record(DataRecord::WITNESS, &record);
+        finding.add_record(DataRecord::WITNESS, &record);
     }
-    let specified = notation::with_noun(&format!("offset{}", plural(&sets.specified)), &set);
+    let specified = notation::with_noun(&format!("offset{}", plural_suffix(&sets.specified)), &set);
     mark_specification(input, finding, &claim.claim, &format!("{verb} {specified}"));
     if let Some(witness) = not_read {
         let reference = reference(witness);
         let in_source = if reference.is_empty() { String::new() } else { format!(", that is '{reference}'") };
-        let unread = notation::read(&names, &witness.iter().copied().map(Some).collect::<Offsets>());
-        finding.remark(format!("Specified but never read: {unread}{in_source}"));
-        finding.record(DataRecord::WITNESS, &WitnessRecord { offset: indices(witness), is_read: false, reference });
+        let unread = notation::read_text(&names, &witness.iter().copied().map(Some).collect::<Offsets>());
+        finding.add_remark(format!("Specified but never read: {unread}{in_source}"));
+        finding.add_record(DataRecord::WITNESS, &WitnessRecord { offset: indices(witness), is_read: false, reference });
     }
 }
 
 /// Returns the ending of "offset" or "offsets", whichever word introduces the set `union` in a message.
-fn plural(union: &Unf<IntegerSet>) -> &'static str {
+fn plural_suffix(union: &UnionNormalForm<IntegerSet>) -> &'static str {
     let is_singleton = |component: &Component<IntegerSet>| match component {
         Component::Within(set) => matches!(set.ranges(), [(first, last)] if first == last),
-        Component::Every => false,
+        Component::Unconstrained => false,
     };
     let is_single = matches!(union.schemes(), [scheme] if scheme.components.iter().all(is_singleton));
     if is_single { "" } else { "s" }
@@ -197,7 +205,7 @@ fn explain_direction(
     access: &ArrayAccess,
     dimension: usize,
 ) {
-    let sets = ComparedSets::new(&access.reads, &claim.meaning.union);
+    let sets = ComparedSets::new(&access.reads, &claim.denotation.union);
     let specified = sets::directions(&sets.specified, dimension);
     let left = &claim.claim.computation.left;
     let words_for = |direction: Direction| direction_text(input, left, access, dimension, direction);
@@ -209,7 +217,7 @@ fn explain_direction(
         offending_reads.extend(directed_reads);
     }
     let number = dimension + 1;
-    for (read, direction) in offending_reads.iter().take(MAX_MARKED) {
+    for (read, direction) in offending_reads.iter().take(MAX_MARKED_REFERENCES) {
         let label = format!("dimension {number} runs over {}", words_for(*direction));
         mark(input, finding, subscript_span(access, read, dimension), &label, true);
     }
@@ -230,7 +238,7 @@ fn direction_text(
     let left_dimension = match direction {
         Direction::Free => return "a variable that is not on the left side (free)".to_owned(),
         Direction::Along(axis_number) => Some(axis_number),
-        Direction::Usual => access.usual.get(dimension).copied().flatten(),
+        Direction::Usual => access.default_dimensions.get(dimension).copied().flatten(),
     };
     let origin = notation::origin(left, access, dimension, direction).and_then(|origin| origin.text());
     if let (Some(axis_number), Some(origin)) = (left_dimension, origin) {
@@ -238,7 +246,7 @@ fn direction_text(
     }
     match left_dimension.and_then(|axis_number| Some((axis_number, left_axis(axis_number)?))) {
         Some((axis_number, axis @ Axis::Variable(_))) => {
-            let variable = notation::over_axis(input, axis, left.written.as_ref().map(|target| target.span), 0);
+            let variable = notation::axis_offset_text(input, axis, left.written.as_ref().map(|target| target.span), 0);
             format!("'{variable}', as dimension {axis_number} of the left side does")
         }
         Some((axis_number, Axis::Section(_))) => format!("the range of dimension {axis_number} of the left side"),
@@ -251,40 +259,43 @@ fn direction_text(
 
 /// Returns the span of a read's subscript in a dimension, or of the whole reference if the subscript is implicit.
 fn subscript_span(access: &ArrayAccess, read: &RelativeRead, dimension: usize) -> Span {
-    let source_read = access.classified.iter().find(|candidate| candidate.span == read.span && candidate.is_plain);
+    let source_read = access.classified.iter().find(|candidate| candidate.span == read.span && candidate.is_direct);
     source_read.and_then(|reference| reference.subscripts.get(dimension)).map_or(read.span, |subscript| subscript.span)
 }
 
 fn mark_not_allowed(input: CheckInput<'_>, finding: &mut Finding, claim: &DenotedClaim<'_>, access: &ArrayAccess) {
-    let sets = ComparedSets::new(&access.reads, &claim.meaning.union);
+    let sets = ComparedSets::new(&access.reads, &claim.denotation.union);
     let offending_reads: Vec<(&RelativeRead, &Offsets)> =
-        sets.outside().into_iter().map(|index| (&access.reads[index], &sets.spoken[index])).collect();
-    for (read, offsets) in offending_reads.iter().take(MAX_MARKED) {
+        sets.reads_outside().into_iter().map(|index| (&access.reads[index], &sets.reads[index])).collect();
+    for (read, offsets) in offending_reads.iter().take(MAX_MARKED_REFERENCES) {
         let label = format!(
             "reads {}, which the specification does not allow",
-            notation::read(&access.constant_names, offsets)
+            notation::read_text(&access.constant_names, offsets)
         );
         mark(input, finding, read.span, &label, true);
     }
-    if offending_reads.len() > MAX_MARKED {
-        finding.remark(format!("{} more reads also violate the specification", offending_reads.len() - MAX_MARKED));
+    if offending_reads.len() > MAX_MARKED_REFERENCES {
+        finding.add_remark(format!(
+            "{} more reads also violate the specification",
+            offending_reads.len() - MAX_MARKED_REFERENCES
+        ));
     }
     // A dimension without an induction variable allows every offset, which is more than a constant in it does.
     let constrains = |offsets: &Offsets| {
-        claim.meaning.union.schemes().iter().any(|scheme| {
+        claim.denotation.union.schemes().iter().any(|scheme| {
             let pairs = scheme.components.iter().zip(offsets);
-            pairs.into_iter().any(|(component, offset)| offset.is_none() && !component.is_every())
+            pairs.into_iter().any(|(component, offset)| offset.is_none() && !component.is_unconstrained())
         })
     };
     if offending_reads.iter().any(|(_, offsets)| constrains(offsets)) {
-        finding.remark("A subscript without a loop variable is treated as if it could have any offset".to_owned());
+        finding.add_remark("A subscript without a loop variable is treated as if it could have any offset".to_owned());
     }
 }
 
 /// Completes an S012 finding: marks the references that read the same element.
 fn mark_repeated(input: CheckInput<'_>, finding: &mut Finding, access: &ArrayAccess) {
-    for spans in sets::repeated(&access.classified).into_iter().take(MAX_MARKED) {
-        for (number, span) in spans.into_iter().enumerate().take(MAX_MARKED) {
+    for spans in sets::repeated_references(&access.classified).into_iter().take(MAX_MARKED_REFERENCES) {
+        for (number, span) in spans.into_iter().enumerate().take(MAX_MARKED_REFERENCES) {
             let label = if number == 0 { "read here" } else { "and read again here" };
             mark(input, finding, span, label, number > 0);
         }
@@ -293,17 +304,21 @@ fn mark_repeated(input: CheckInput<'_>, finding: &mut Finding, access: &ArrayAcc
 
 /// Builds the S018 finding for a claim that cannot be checked. `explanation` describes the name of unknown meaning on which
 /// the verdict depends.
-pub(super) fn not_checked(input: CheckInput<'_>, claim: &Claim<'_>, explanation: &str) -> Finding {
+pub(super) fn not_checked_finding(input: CheckInput<'_>, claim: &Claim<'_>, explanation: &str) -> Finding {
     let message = format!("The specification of '{}' is not checked: {explanation}", claim.variable.text);
-    let mut finding = at_computation(input, claim.computation, &rules::NOT_CHECKED, message);
+    let mut finding = computation_finding(input, claim.computation, &rules::NOT_CHECKED, message);
     mark_specification(input, &mut finding, claim, "cannot be verified");
     finding
 }
 
 /// Reports an array whose reads no specification can describe (S015), or that cannot be checked (S018).
-pub(super) fn not_specifiable(input: CheckInput<'_>, claim: Claim<'_>, undescribed: &Undescribed) -> Finding {
-    if let Some(explanation) = doubt::of_undescribed(input, claim.computation, undescribed) {
-        let mut finding = not_checked(input, &claim, &explanation);
+pub(super) fn not_specifiable_finding(
+    input: CheckInput<'_>,
+    claim: Claim<'_>,
+    undescribed: &UndescribedArray,
+) -> Finding {
+    if let Some(explanation) = doubt::doubt_about_undescribed(input, claim.computation, undescribed) {
+        let mut finding = not_checked_finding(input, &claim, &explanation);
         mark(input, &mut finding, undescribed.span, undescribed.reason.name(), true);
         return finding;
     }
@@ -312,7 +327,7 @@ pub(super) fn not_specifiable(input: CheckInput<'_>, claim: Claim<'_>, undescrib
         claim.variable.text,
         undescribed.reason.explanation()
     );
-    let mut finding = at_computation(input, claim.computation, &rules::NOT_SPECIFIABLE, message);
+    let mut finding = computation_finding(input, claim.computation, &rules::NOT_SPECIFIABLE, message);
     mark(input, &mut finding, undescribed.span, undescribed.reason.name(), true);
     mark_specification(input, &mut finding, &claim, "cannot be verified");
     finding
@@ -320,14 +335,14 @@ pub(super) fn not_specifiable(input: CheckInput<'_>, claim: Claim<'_>, undescrib
 
 /// Reports a specified array that the computation does not read (S014), or whose specification cannot be checked
 /// (S018).
-pub(super) fn not_read(
+pub(super) fn not_read_finding(
     input: CheckInput<'_>,
-    attached: &Attached,
+    attached: &AttachedSpecification,
     variable: &SpelledName,
     computation: Option<&Computation>,
 ) -> Finding {
     let tree = input.scopes.tree;
-    let explanation = doubt::of_not_read(input, attached.statement, computation, variable);
+    let explanation = doubt::doubt_about_unread(input, attached.statement, computation, variable);
     let (rule, message) = match &explanation {
         None => (&rules::ARRAY_NOT_READ, format!("'{}' is not read by this computation", variable.text)),
         Some(explanation) => {
@@ -345,7 +360,7 @@ pub(super) fn not_read(
     );
     if let Some(computation) = computation {
         let read: Vec<String> = arrays(computation).map(|array| format!("'{}'", array.spelling())).collect();
-        finding.remark(match read.as_slice() {
+        finding.add_remark(match read.as_slice() {
             [] => "No array is read here".to_owned(),
             _ => format!("Arrays that are read: {}", read.join(", ")),
         });

@@ -14,24 +14,24 @@ use camfort_syntax::Tree;
 use super::attributed::{AttributedFinding, CommentEdits};
 use super::claim::Claim;
 use super::input::CheckInput;
-use super::rewrite::{RewrittenGroups, lines_instead, rewritten, todays_words};
+use super::rewrite::{RewrittenGroups, comment_replacement, rewrite_groups, with_current_keywords};
 use crate::attach::DeclaredRegion;
 use crate::infer::{InferredComputation, insertion_point, is_included_or_expanded};
 use crate::rules;
 
 /// Returns the edits that remove the array of each given claim from the claim's comment.
-pub(super) fn dropping<'s>(claims: impl IntoIterator<Item = Claim<'s>>) -> CommentEdits {
+pub(super) fn removal_edits<'s>(claims: impl IntoIterator<Item = Claim<'s>>) -> CommentEdits {
     let mut edits = CommentEdits::new();
     for claim in claims {
-        edits.entry(claim.number).or_default().dropped.insert(claim.variable.offset);
+        edits.entry(claim.specification_index).or_default().removed_arrays.insert(claim.variable.offset);
     }
     edits
 }
 
 /// Attaches a fix to every finding that can be resolved by editing specification comments.
 pub(super) fn attach_fixes(input: CheckInput<'_>, findings: &mut [AttributedFinding]) {
-    let full_rewrite = rewritten(input, &joined(findings, |_| true));
-    let safe = rewritten(input, &joined(findings, |rule| rule.is_fix_safe));
+    let full_rewrite = rewrite_groups(input, &merged_edits(findings, |_| true));
+    let safe = rewrite_groups(input, &merged_edits(findings, |rule| rule.is_fix_safe));
     let attached = &input.specifications.attached;
     for AttributedFinding { finding, anchor, edits, .. } in findings {
         let mut anchors = anchor.iter().copied().chain(edits.keys().map(|&number| attached[number].statement));
@@ -61,11 +61,11 @@ pub(super) fn attach_fixes(input: CheckInput<'_>, findings: &mut [AttributedFind
 }
 
 /// Merges the comment edits of all findings whose rule `is_wanted` accepts, giving one edit per comment.
-fn joined(findings: &[AttributedFinding], is_wanted: impl Fn(&Rule) -> bool) -> CommentEdits {
+fn merged_edits(findings: &[AttributedFinding], is_wanted: impl Fn(&Rule) -> bool) -> CommentEdits {
     let mut joined = CommentEdits::new();
     let selected_findings = findings.iter().filter(|entry| is_wanted(entry.finding.rule));
     for (number, edit) in selected_findings.flat_map(|entry| &entry.edits) {
-        joined.entry(*number).or_default().join(edit);
+        joined.entry(*number).or_default().merge(edit);
     }
     joined
 }
@@ -77,16 +77,16 @@ fn safe_fix(description: &'static str, change: LineChange) -> Fix {
 
 /// Returns the fix for an old spelling (S017) in the declaration of a region variable.
 pub(super) fn declaration_fix(tree: &Tree, declared: &DeclaredRegion) -> Option<Fix> {
-    let text = todays_words(&declared.text, declared.old_spellings.iter(), declared.text.text.len());
-    let change = lines_instead(tree, &declared.text, &[text.trim_end().to_owned()])?;
+    let text = with_current_keywords(&declared.text, declared.old_spellings.iter(), declared.text.text.len());
+    let change = comment_replacement(tree, &declared.text, &[text.trim_end().to_owned()])?;
     Some(safe_fix(rules::OLD_SPELLING.fix?, change))
 }
 
 /// Returns the S020 fix that inserts the missing specifications directly above the statement. This fix is used when the
 /// new specifications cannot be merged into the existing comments.
-pub(super) fn insertion(input: CheckInput<'_>, computation: &InferredComputation, texts: &[String]) -> Option<Fix> {
+pub(super) fn insertion_fix(input: CheckInput<'_>, computation: &InferredComputation, texts: &[String]) -> Option<Fix> {
     let point = insertion_point(input.scopes.tree, computation, '=');
-    let lines = texts.iter().map(|text| [point.start.as_slice(), text.as_bytes()].concat()).collect();
+    let lines = texts.iter().map(|text| [point.prefix.as_slice(), text.as_bytes()].concat()).collect();
     let change = LineChange { first_line: point.line, line_count: 0, lines };
     Some(safe_fix(rules::MISSING_SPECIFICATION.fix?, change))
 }

@@ -9,7 +9,7 @@ use camfort_syntax::StatementId;
 
 use crate::attach::{RegionScopes, Specifications};
 use crate::computations::Computation;
-use crate::infer::{Covered, Inference};
+use crate::infer::{CoveredArrays, Inference};
 
 /// Which computations must have a specification.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -38,9 +38,9 @@ pub struct CheckRequest<'d> {
     pub levels: &'d Levels,
     /// Returns whether an included file is also checked as an input file. If so, the specifications in its inactive
     /// preprocessor branches are not reported again for each file that includes it.
-    pub is_checked_itself: &'d dyn Fn(&Path) -> bool,
+    pub is_input_file: &'d dyn Fn(&Path) -> bool,
     /// If present, only the claims that this filter selects are reported.
-    pub only: Option<&'d ClaimFilter<'d>>,
+    pub filter: Option<&'d ClaimFilter<'d>>,
 }
 
 /// The input of a check: a file's tree, names, specifications and computations. The computations include every
@@ -67,24 +67,24 @@ impl CheckInput<'_> {
     }
 
     /// Returns the location of a statement.
-    pub fn place_of(&self, statement: StatementId) -> Location {
+    pub fn statement_location(&self, statement: StatementId) -> Location {
         Location::from_span(&self.scopes.tree.source.texts, self.statement_span(statement))
     }
 }
 
 /// The result of checking the stencil specifications of a file.
 #[derive(Clone, Debug, Default)]
-pub struct Checked {
+pub struct CheckedFile {
     /// The findings, sorted by location.
     pub findings: Vec<Finding>,
     /// The arrays that have a specification, whether or not it holds.
-    pub covered: Covered,
+    pub covered: CoveredArrays,
     /// The rules that have an unsuppressed error in the input file, regardless of the configured severity levels.
-    pub broken: BTreeSet<&'static Rule>,
+    pub violated_rules: BTreeSet<&'static Rule>,
     /// Number of stencil and access specifications among the comments, malformed ones included.
-    pub specifications: usize,
+    pub specification_count: usize,
     /// Number of specifications that were verified and hold for all their arrays.
-    pub holding: usize,
+    pub holding_count: usize,
     /// The location of each attached specification, and whether it holds.
     pub verdicts: Vec<(Location, bool)>,
 }

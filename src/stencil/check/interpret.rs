@@ -5,20 +5,22 @@ use std::collections::BTreeMap;
 use camfort_math::region::{Component, DecodedIndex};
 use camfort_syntax::StatementId;
 
-use super::claim::{arrays, meaning};
+use super::claim::{arrays, evaluate_region};
 use super::input::CheckInput;
-use super::locate::locate;
-use crate::attach::Attached;
-use crate::computations::{ArrayAccess, Computation, Interpretation, Undescribed};
+use super::locate::locate_claim;
+use crate::attach::AttachedSpecification;
+use crate::computations::{ArrayAccess, Computation, Interpretation, UndescribedArray};
 
 /// New descriptions of arrays, keyed by the statement and the array's position in its computation.
-pub(crate) type Descriptions = BTreeMap<(StatementId, usize), Result<ArrayAccess, Undescribed>>;
+pub(crate) type Descriptions = BTreeMap<(StatementId, usize), Result<ArrayAccess, UndescribedArray>>;
 
 /// Describes each specified array that has several interpretations by the one that its specifications use.
-pub(crate) fn as_specified(input: CheckInput<'_>) -> Descriptions {
-    let mut groups: BTreeMap<(StatementId, usize), (&Computation, Vec<&Attached>)> = BTreeMap::new();
+pub(crate) fn describe_as_specified(input: CheckInput<'_>) -> Descriptions {
+    let mut groups: BTreeMap<(StatementId, usize), (&Computation, Vec<&AttachedSpecification>)> = BTreeMap::new();
     for (number, attached) in input.specifications.attached.iter().enumerate() {
-        for claim in attached.specification.variables.iter().flat_map(|name| locate(input, number, attached, name)) {
+        for claim in
+            attached.specification.variables.iter().flat_map(|name| locate_claim(input, number, attached, name))
+        {
             let array_index = arrays(claim.computation).position(|array| array.key() == claim.array.key());
             if let Some(array_index) = array_index.filter(|index| claim.computation.interpretations.contains_key(index))
             {
@@ -40,15 +42,19 @@ pub(crate) fn as_specified(input: CheckInput<'_>) -> Descriptions {
 }
 
 /// Returns the interpretation of each dimension that the specifications of an array use.
-pub(super) fn interpretations(input: CheckInput<'_>, claims: &[&Attached], rank: usize) -> Vec<Interpretation> {
+pub(super) fn interpretations(
+    input: CheckInput<'_>,
+    claims: &[&AttachedSpecification],
+    rank: usize,
+) -> Vec<Interpretation> {
     let mut chosen = vec![Interpretation::default(); rank];
-    for region in claims.iter().flat_map(|attached| meaning(input, attached, rank, &[])) {
+    for region in claims.iter().flat_map(|attached| evaluate_region(input, attached, rank, &[])) {
         for (dimension, component) in
             region.union.schemes().iter().flat_map(|scheme| scheme.components.iter().enumerate())
         {
             if let Component::Within(interval) = component {
-                chosen[dimension].offsets |= interval.direction().is_some();
-                chosen[dimension].names |= matches!(interval.fixed(), Some(DecodedIndex::Named(_)));
+                chosen[dimension].uses_offsets |= interval.direction().is_some();
+                chosen[dimension].uses_names |= matches!(interval.fixed_index(), Some(DecodedIndex::Named(_)));
             }
         }
     }

@@ -1,14 +1,14 @@
 //! Resolves a name in a specification to an array of a computation.
 
 use camfort_diagnostics::Finding;
-use camfort_semantics::flow::canonical;
+use camfort_semantics::flow::canonical_symbol;
 use camfort_semantics::names::SymbolId;
 use camfort_syntax::StatementId;
 
 use super::claim::{Claim, ComputationArray, arrays};
-use super::finding::not_read;
+use super::finding::not_read_finding;
 use super::input::CheckInput;
-use crate::attach::{Attached, finding, span_of};
+use crate::attach::{AttachedSpecification, finding, span_of};
 use crate::computations::Computation;
 use crate::rules;
 use crate::spec::SpelledName;
@@ -18,34 +18,34 @@ use crate::spec::SpelledName;
 /// # Errors
 ///
 /// The finding S014 or S006, if there is no such array.
-pub(super) fn locate<'s>(
+pub(super) fn locate_claim<'s>(
     input: CheckInput<'s>,
     number: usize,
-    attached: &'s Attached,
+    attached: &'s AttachedSpecification,
     variable: &'s SpelledName,
 ) -> Result<Claim<'s>, Box<Finding>> {
-    let result = match attached.last {
-        None => above_assignment(input, attached, variable),
-        Some(last) => above_construct(input, attached, last, variable),
+    let result = match attached.construct_end {
+        None => locate_in_assignment(input, attached, variable),
+        Some(last) => locate_in_construct(input, attached, last, variable),
     };
-    result.map(|(computation, array)| Claim { number, attached, variable, computation, array })
+    result.map(|(computation, array)| Claim { specification_index: number, attached, variable, computation, array })
 }
 
-fn above_assignment<'s>(
+fn locate_in_assignment<'s>(
     input: CheckInput<'s>,
-    attached: &'s Attached,
+    attached: &'s AttachedSpecification,
     variable: &SpelledName,
 ) -> Result<(&'s Computation, ComputationArray<'s>), Box<Finding>> {
     let computation = computation_of(input, attached.statement);
     let candidates =
-        computation.map(|computation| (computation, find(input, computation, attached.statement, variable)));
+        computation.map(|computation| (computation, matching_arrays(input, computation, attached.statement, variable)));
     match candidates.as_ref().map(|(computation, arrays)| (*computation, arrays.as_slice())) {
         Some((computation, [array])) => Ok((computation, *array)),
-        None | Some((_, [])) => Err(Box::new(not_read(input, attached, variable, computation))),
+        None | Some((_, [])) => Err(Box::new(not_read_finding(input, attached, variable, computation))),
         Some((_, ambiguous_arrays)) => {
             let names: Vec<String> = ambiguous_arrays.iter().map(|array| format!("'{}'", array.spelling())).collect();
             let message = format!("'{}' is ambiguous between {}: write the full name", variable.text, names.join(", "));
-            Err(unattached(input, attached, variable, message))
+            Err(unattached_finding(input, attached, variable, message))
         }
     }
 }
@@ -60,9 +60,9 @@ pub(super) fn computation_of(input: CheckInput<'_>, statement: StatementId) -> O
 
 /// Finds the array that a specification names, if the specification is above a DO, FORALL or WHERE construct. Exactly
 /// one computation in the construct must read the array.
-fn above_construct<'s>(
+fn locate_in_construct<'s>(
     input: CheckInput<'s>,
-    attached: &Attached,
+    attached: &AttachedSpecification,
     last: StatementId,
     variable: &SpelledName,
 ) -> Result<(&'s Computation, ComputationArray<'s>), Box<Finding>> {
@@ -74,7 +74,9 @@ fn above_construct<'s>(
         .take_while(|computation| computation.statement <= last)
         .filter(|computation| computation.is_root)
         .flat_map(|computation| {
-            find(input, computation, attached.statement, variable).into_iter().map(move |array| (computation, array))
+            matching_arrays(input, computation, attached.statement, variable)
+                .into_iter()
+                .map(move |array| (computation, array))
         })
         .collect();
     // A specification above a loop describes the computation that varies with the loop, if there is one.
@@ -94,11 +96,16 @@ fn above_construct<'s>(
             format!("'{name}' is ambiguous in this construct: {}", descriptions.join(", "))
         }
     };
-    Err(unattached(input, attached, variable, message))
+    Err(unattached_finding(input, attached, variable, message))
 }
 
 /// Returns an S006 finding at a name in a specification.
-fn unattached(input: CheckInput<'_>, attached: &Attached, variable: &SpelledName, message: String) -> Box<Finding> {
+fn unattached_finding(
+    input: CheckInput<'_>,
+    attached: &AttachedSpecification,
+    variable: &SpelledName,
+    message: String,
+) -> Box<Finding> {
     let span = span_of(&attached.text, variable.offset, variable.text.len());
     Box::new(finding(input.scopes.tree, &rules::UNATTACHED_SPECIFICATION, span, message))
 }
@@ -106,7 +113,7 @@ fn unattached(input: CheckInput<'_>, attached: &Attached, variable: &SpelledName
 /// Returns the arrays that a name in a specification can refer to. An array with exactly this designator, such as
 /// `grid%t`, is preferred; if there are two, the one in scope wins. Otherwise the name may match one part of a
 /// designator, as `t` matches `grid%t`.
-fn find<'s>(
+fn matching_arrays<'s>(
     input: CheckInput<'s>,
     computation: &'s Computation,
     above: StatementId,
@@ -121,7 +128,7 @@ fn find<'s>(
     };
     match exact_matches.as_slice() {
         [] => {
-            let declared = declared_at(input, above, &name);
+            let declared = resolve_name(input, above, &name);
             let is_partial_match = |array: &ComputationArray<'s>| {
                 array.name().split('%').any(|part| part == name)
                     && declared.is_none_or(|symbol| array.key().symbol == symbol)
@@ -135,9 +142,9 @@ fn find<'s>(
 
 /// Resolves a name at the position of a specification. A declared name takes precedence over a component with the same
 /// name.
-fn declared_at(input: CheckInput<'_>, above: StatementId, name: &str) -> Option<SymbolId> {
+fn resolve_name(input: CheckInput<'_>, above: StatementId, name: &str) -> Option<SymbolId> {
     let resolved = input.scopes.resolved;
     let symbol = resolved.symbol_at(above, input.scopes.tree.names.get(name)?)?;
-    let is_declared = resolved.symbol(symbol).declared.is_some() || resolved.symbol(symbol).use_associated;
-    is_declared.then(|| canonical(resolved, symbol))
+    let is_declared = resolved.symbol(symbol).declaration_span.is_some() || resolved.symbol(symbol).use_associated;
+    is_declared.then(|| canonical_symbol(resolved, symbol))
 }

@@ -6,7 +6,7 @@
 //!   included in each other as the claim requires. If not, it returns a *witness*.
 //! - A *repair* is a change of one reference that makes the code conform.
 //!
-//! Entry point: [`check`]; result: [`Checked`]. A specification that cannot be verified always produces a finding.
+//! Entry point: [`check`]; result: [`CheckedFile`]. A specification that cannot be verified always produces a finding.
 
 mod analysis;
 mod attributed;
@@ -32,28 +32,28 @@ use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_diagnostics::{Allowances, Finding, Level, Location, Note, Rule, sort_findings};
-use camfort_math::region::{Component, Interval, Unf};
+use camfort_math::region::{Component, Interval, UnionNormalForm};
 use camfort_semantics::values::ArrayKey;
 use camfort_solve::{Answer, Solver};
 use camfort_syntax::StatementId;
 
-use super::attach::{Attached, finding as finding_at, whole_span};
+use super::attach::{AttachedSpecification, finding as finding_at, whole_span};
 use super::computations::{ArrayAccess, Computation};
-use super::infer::{Approximation, Covered, Language, regions_of, specifications_of};
+use super::infer::{Approximation, CoveredArrays, Language, regions_of, specifications_of};
 use super::rules;
 use super::spec::SpelledName;
 
 pub use analysis::{Check, CheckOptions, CheckOutcome, SpecificationVerdicts};
-pub use checked_claim::{CheckedClaim, claims};
+pub use checked_claim::{CheckedClaim, check_specification_claims};
 pub use finding::WitnessRecord;
-pub use input::{CheckInput, CheckRequest, Checked, ClaimFilter, Require};
-pub(crate) use interpret::as_specified;
-pub use notation::offsets;
+pub use input::{CheckInput, CheckRequest, CheckedFile, ClaimFilter, Require};
+pub(crate) use interpret::describe_as_specified;
+pub use notation::offsets_text;
 
 use attributed::{AttributedFinding, CommentEdit, CommentEdits};
 use claim::{Claim, DenotedClaim};
 use conformance::{ArrayReads, Violation};
-use repair::{CheckedGroup, CheckedStatement, Confirmed, Conventions, Repairs};
+use repair::{CheckedGroup, CheckedStatement, ConfirmedReads, Conventions, Repairs};
 
 /// Checks the specifications of a file. The findings of the front end are included, so that `allow` comments apply to
 /// them.
@@ -62,41 +62,46 @@ pub fn check(
     solver: &mut dyn Solver,
     request: CheckRequest<'_>,
     front_end: Vec<Finding>,
-) -> Checked {
-    let mut checker =
-        Checking { input, solver, found: Vec::new(), checked: BTreeMap::new(), shortened: BTreeSet::new() };
+) -> CheckedFile {
+    let mut checker = Checker {
+        input,
+        solver,
+        findings: Vec::new(),
+        checked_statements: BTreeMap::new(),
+        reported_overlong: BTreeSet::new(),
+    };
     let mut failed_specifications: BTreeSet<usize> = BTreeSet::new();
     let mut groups: BTreeMap<(StatementId, ArrayKey), Vec<Claim<'_>>> = BTreeMap::new();
     for (number, attached) in input.specifications.attached.iter().enumerate() {
         for variable in &attached.specification.variables {
-            match locate::locate(input, number, attached, variable) {
+            match locate::locate_claim(input, number, attached, variable) {
                 Ok(claim) => {
                     groups.entry((claim.computation.statement, claim.array.key().clone())).or_default().push(claim);
                 }
                 Err(finding) => {
                     failed_specifications.insert(number);
-                    checker.note_missing(attached, variable, &finding);
-                    checker.found.push(AttributedFinding::at_statement(*finding, attached.statement, [number]));
+                    checker.record_missing(attached, variable, &finding);
+                    checker.findings.push(AttributedFinding::for_statement(*finding, attached.statement, [number]));
                 }
             }
         }
     }
-    let mut covered = Covered::new();
+    let mut covered = CoveredArrays::new();
     for ((statement, _), claims) in groups {
-        let numbers: Vec<usize> = claims.iter().map(|claim| claim.number).collect();
+        let numbers: Vec<usize> = claims.iter().map(|claim| claim.specification_index).collect();
         covered.entry(statement).or_default().extend(claims.first().map(|claim| claim.array.name()));
         if !checker.check_claims(claims) {
             failed_specifications.extend(numbers);
         }
     }
-    let mut findings = checker.found;
-    add_hints(input, checker.checked.values(), &mut findings);
+    let mut findings = checker.findings;
+    add_hints(input, checker.checked_statements.values(), &mut findings);
     findings.extend(front_end.into_iter().map(AttributedFinding::unattached));
-    findings.extend(comments::findings(input));
-    let (inactive, in_inactive_branches) = comments::in_inactive_branches(input.scopes.tree, request);
+    findings.extend(comments::comment_findings(input));
+    let (inactive, in_inactive_branches) = comments::inactive_branch_findings(input.scopes.tree, request);
     findings.extend(inactive);
-    findings.extend(comments::missing(input, &covered, request.require, &findings));
-    let findings = silence(input, findings, request);
+    findings.extend(comments::missing_specification_findings(input, &covered, request.require, &findings));
+    let findings = apply_suppressions(input, findings, request);
     let attached = input.specifications.attached.len();
     let verdicts = input.specifications.attached.iter().enumerate().map(|(number, attached)| {
         (
@@ -104,12 +109,12 @@ pub fn check(
             !failed_specifications.contains(&number),
         )
     });
-    Checked {
-        broken: broken(input, &findings),
-        findings: reported(input, findings, request),
+    CheckedFile {
+        violated_rules: violated_rules(input, &findings),
+        findings: findings_to_report(input, findings, request),
         covered,
-        specifications: attached + input.specifications.lost + in_inactive_branches,
-        holding: attached - failed_specifications.len(),
+        specification_count: attached + input.specifications.invalid_count + in_inactive_branches,
+        holding_count: attached - failed_specifications.len(),
         verdicts: verdicts.collect(),
     }
 }
@@ -125,41 +130,42 @@ fn add_hints<'s, 'j>(
 {
     let has_findings = |checked: &&CheckedStatement<'_>| checked.groups.iter().any(|group| group.finding.is_some());
     let conventions = LazyCell::new(|| Conventions::new(input));
-    let confirmed = LazyCell::new(|| Confirmed::new(input, checked.clone().filter(|checked| !has_findings(checked))));
+    let confirmed =
+        LazyCell::new(|| ConfirmedReads::new(input, checked.clone().filter(|checked| !has_findings(checked))));
     let repairs = |checked| Repairs::new(input, checked, &conventions, &confirmed);
     let statement_repairs: Vec<Repairs<'_, '_>> = checked.clone().filter(has_findings).map(repairs).collect();
-    let cleared = repair::cleared(&statement_repairs);
+    let cleared = repair::repair_counts(&statement_repairs);
     for repairs in &statement_repairs {
         let hints = repairs.likeliest(&cleared);
-        for number in repairs.findings() {
+        for number in repairs.finding_indices() {
             let finding = &mut findings[number].finding;
-            repair::add(input, &hints, finding);
-            finding.has_other_repairs = matches!(hints[..], [hint] if !repairs.is_unrivalled(hint, &cleared));
+            repair::attach_hints(input, &hints, finding);
+            finding.has_other_repairs = matches!(hints[..], [hint] if !repairs.is_only_repair(hint, &cleared));
         }
     }
 }
 
 /// Removes the suppressed findings, and reports the unused `allow` comments.
-fn silence(
+fn apply_suppressions(
     input: CheckInput<'_>,
     mut findings: Vec<AttributedFinding>,
     request: CheckRequest<'_>,
 ) -> Vec<AttributedFinding> {
     let mut allowances = Allowances::read(&input.scopes.tree.source, request.registry);
     findings.retain(|entry| {
-        let anchor = entry.anchor.map(|statement| input.place_of(statement));
-        !allowances.silence(&entry.finding, anchor.as_ref())
+        let anchor = entry.anchor.map(|statement| input.statement_location(statement));
+        !allowances.suppress(&entry.finding, anchor.as_ref())
     });
     // Another run may require the missing specification.
     let is_enabled = |rule: &Rule| rule.options.is_empty() || request.require == Require::All;
-    let unused = allowances.unused(|rule| rule.is_reported_by("check") && is_enabled(rule));
+    let unused = allowances.unused_findings(|rule| rule.is_reported_by("check") && is_enabled(rule));
     findings.extend(unused.map(AttributedFinding::unattached));
-    findings.extend(allowances.faults.into_iter().map(AttributedFinding::unattached));
+    findings.extend(allowances.malformed_comments.into_iter().map(AttributedFinding::unattached));
     findings
 }
 
 /// Returns the rules for which an error was found in the input file.
-fn broken(input: CheckInput<'_>, attributed_findings: &[AttributedFinding]) -> BTreeSet<&'static Rule> {
+fn violated_rules(input: CheckInput<'_>, attributed_findings: &[AttributedFinding]) -> BTreeSet<&'static Rule> {
     let input_path = &input.scopes.tree.source.texts.root().path;
     let findings = attributed_findings.iter().map(|entry| &entry.finding);
     let errors = findings.filter(|finding| finding.rule.level == Level::Error && finding.location.path == *input_path);
@@ -168,7 +174,7 @@ fn broken(input: CheckInput<'_>, attributed_findings: &[AttributedFinding]) -> B
 
 /// Returns the findings to report, sorted by location. Fixes are attached last, so that they cover only reported
 /// findings.
-fn reported(
+fn findings_to_report(
     input: CheckInput<'_>,
     mut attributed_findings: Vec<AttributedFinding>,
     request: CheckRequest<'_>,
@@ -176,16 +182,17 @@ fn reported(
     attributed_findings.retain(|AttributedFinding { finding, .. }| {
         request.levels.level(finding.rule, &finding.location.path) != Level::Off
     });
-    if let Some(filter) = request.only {
+    if let Some(filter) = request.filter {
         attributed_findings.retain(|entry| {
-            let is_wanted = |(statement, name): &(StatementId, String)| filter(&input.place_of(*statement), name);
+            let is_wanted =
+                |(statement, name): &(StatementId, String)| filter(&input.statement_location(*statement), name);
             entry.array.as_ref().is_some_and(is_wanted)
         });
     }
     fix::attach_fixes(input, &mut attributed_findings);
     let with_subject = |AttributedFinding { mut finding, array, .. }| {
         if let Some((_, name)) = &array {
-            finding.concerns(name);
+            finding.add_subject(name);
         }
         finding
     };
@@ -194,44 +201,44 @@ fn reported(
     findings
 }
 
-struct Checking<'s, 'c> {
+struct Checker<'s, 'c> {
     input: CheckInput<'s>,
     solver: &'c mut dyn Solver,
-    found: Vec<AttributedFinding>,
+    findings: Vec<AttributedFinding>,
     /// The claims that have been checked so far, keyed by the assignment that they describe.
-    checked: BTreeMap<StatementId, CheckedStatement<'s>>,
+    checked_statements: BTreeMap<StatementId, CheckedStatement<'s>>,
     /// The specifications that were already reported as overlong (S021).
-    shortened: BTreeSet<usize>,
+    reported_overlong: BTreeSet<usize>,
 }
 
 /// The claims on one array from all the comments above one statement.
 struct ClaimGroup<'s> {
     /// The claims that neither repeat nor contradict an earlier claim.
-    standing: Vec<DenotedClaim<'s>>,
+    consistent: Vec<DenotedClaim<'s>>,
     /// The claims that repeat or contradict an earlier claim.
     clashing: Vec<DenotedClaim<'s>>,
     /// The claims whose region cannot be evaluated for the array, each with the finding that explains why.
-    meaningless: Vec<(Claim<'s>, Finding)>,
+    unevaluable: Vec<(Claim<'s>, Finding)>,
     /// Whether the region of every claim can be evaluated, and no two claims contradict each other. Duplicates are
     /// allowed.
-    all_stand: bool,
+    is_consistent: bool,
 }
 
 impl<'s> ClaimGroup<'s> {
     /// Returns the claims that name a dimension beyond the array's rank.
-    fn beyond_the_rank(&self) -> impl Iterator<Item = Claim<'s>> + Clone + '_ {
+    fn claims_beyond_rank(&self) -> impl Iterator<Item = Claim<'s>> + Clone + '_ {
         let is_beyond = |(_, finding): &&(Claim<'s>, Finding)| finding.rule == &rules::INVALID_DIMENSION;
-        self.meaningless.iter().filter(is_beyond).map(|(claim, _)| *claim)
+        self.unevaluable.iter().filter(is_beyond).map(|(claim, _)| *claim)
     }
 }
 
-impl<'s> Checking<'s, '_> {
+impl<'s> Checker<'s, '_> {
     /// Records that a specified array is not read, so that a repair hint can be searched for later. The caller must
     /// append `finding` to the findings immediately afterwards.
-    fn note_missing(&mut self, attached: &'s Attached, variable: &'s SpelledName, finding: &Finding) {
+    fn record_missing(&mut self, attached: &'s AttachedSpecification, variable: &'s SpelledName, finding: &Finding) {
         let computation = locate::computation_of(self.input, attached.statement);
         if let (Some(computation), true) = (computation, finding.rule == &rules::ARRAY_NOT_READ) {
-            let finding = Some(self.found.len());
+            let finding = Some(self.findings.len());
             let group = CheckedGroup { array: None, name: &variable.text, claims: vec![attached], finding };
             self.verify_group(computation, group);
         }
@@ -249,19 +256,19 @@ impl<'s> Checking<'s, '_> {
             array,
             name: &first.variable.text,
             claims: claims.iter().map(|claim| claim.attached).collect(),
-            finding: if has_finding { self.found.len().checked_sub(1) } else { None },
+            finding: if has_finding { self.findings.len().checked_sub(1) } else { None },
         };
         self.verify_group(first.computation, group);
     }
 
     fn verify_group(&mut self, computation: &'s Computation, group: CheckedGroup<'s>) {
         let fresh = CheckedStatement { computation, groups: Vec::new() };
-        self.checked.entry(computation.statement).or_insert(fresh).groups.push(group);
+        self.checked_statements.entry(computation.statement).or_insert(fresh).groups.push(group);
     }
 
     fn report(&mut self, finding: Finding, claim: &Claim<'_>, edits: CommentEdits) {
         let array = Some((claim.computation.statement, claim.array.name()));
-        self.found.push(AttributedFinding { finding, anchor: Some(claim.attached.statement), array, edits });
+        self.findings.push(AttributedFinding { finding, anchor: Some(claim.attached.statement), array, edits });
     }
 
     /// Checks all claims that the comments above one statement make about one array, and returns whether the claims
@@ -271,35 +278,42 @@ impl<'s> Checking<'s, '_> {
         let access = match claims.iter().map(Claim::access).find(Result::is_err).unwrap_or(first.access()) {
             Ok(access) => access,
             Err(undescribed) => {
-                let finding = finding::not_specifiable(self.input, first, undescribed);
-                self.report(finding, &first, CommentEdits::from([(first.number, CommentEdit::default())]));
+                let finding = finding::not_specifiable_finding(self.input, first, undescribed);
+                self.report(finding, &first, CommentEdits::from([(first.specification_index, CommentEdit::default())]));
                 self.record_checked(&claims, true);
                 return false;
             }
         };
-        let mut group = self.group(claims, access.into());
-        let remaining_claims: Vec<Claim<'s>> = group.standing.iter().map(|denoted_claim| denoted_claim.claim).collect();
-        let worst_violation = conformance::first_violation(access.into(), &group.standing, self.solver);
-        self.report_meaningless(&mut group, access, worst_violation.is_none());
-        let Some(first) = group.standing.first() else { return false };
+        let mut group = self.group_claims(claims, access.into());
+        let remaining_claims: Vec<Claim<'s>> =
+            group.consistent.iter().map(|denoted_claim| denoted_claim.claim).collect();
+        let worst_violation = conformance::first_violation(access.into(), &group.consistent, self.solver);
+        self.report_unevaluable(&mut group, access, worst_violation.is_none());
+        let Some(first) = group.consistent.first() else { return false };
         match worst_violation {
             None => {
-                group.standing.iter().for_each(|denoted_claim| self.shorten(denoted_claim));
-                self.tighten(&group, access);
+                group.consistent.iter().for_each(|denoted_claim| self.report_overlong(denoted_claim));
+                self.report_loose_bound(&group, access);
                 self.record_checked(&remaining_claims, false);
-                group.all_stand
+                group.is_consistent
             }
             Some((violation, claim_index)) => {
                 let inferred = specifications_of(access, self.language(&group));
-                let finding =
-                    finding::violation_finding(self.input, &group.standing, claim_index, access, &violation, &inferred);
+                let finding = finding::violation_finding(
+                    self.input,
+                    &group.consistent,
+                    claim_index,
+                    access,
+                    &violation,
+                    &inferred,
+                );
                 let was_run = finding.rule != &rules::NOT_CHECKED && finding.rule != &rules::UNDECIDED;
                 let edits = match was_run {
-                    true => self.replacement(&group, access.into(), &inferred),
+                    true => self.replacement_edits(&group, access.into(), &inferred),
                     false => CommentEdits::new(),
                 };
                 self.report(finding, &first.claim, edits);
-                self.record_checked(&remaining_claims, violation.is_of_reads());
+                self.record_checked(&remaining_claims, violation.is_fixable_in_code());
                 false
             }
         }
@@ -307,52 +321,56 @@ impl<'s> Checking<'s, '_> {
 
     /// Reports the claims whose region cannot be evaluated. For a claim with an invalid dimension, the fix substitutes
     /// the inferred specification, or removes the claim if another exact claim already holds.
-    fn report_meaningless(&mut self, group: &mut ClaimGroup<'s>, access: &ArrayAccess, others_hold: bool) {
+    fn report_unevaluable(&mut self, group: &mut ClaimGroup<'s>, access: &ArrayAccess, others_hold: bool) {
         let is_exact = |denoted_claim: &DenotedClaim<'_>| {
             denoted_claim.claim.attached.specification.approximation == Approximation::Exact
         };
         let inferred = specifications_of(access, self.language(group));
-        let edits = match others_hold && group.standing.iter().any(is_exact) {
-            true => fix::dropping(group.beyond_the_rank()),
-            false => self.replacement(group, access.into(), &inferred),
+        let edits = match others_hold && group.consistent.iter().any(is_exact) {
+            true => fix::removal_edits(group.claims_beyond_rank()),
+            false => self.replacement_edits(group, access.into(), &inferred),
         };
-        for (claim, mut finding) in std::mem::take(&mut group.meaningless) {
+        for (claim, mut finding) in std::mem::take(&mut group.unevaluable) {
             let is_fixable = finding.rule == &rules::INVALID_DIMENSION;
             if is_fixable {
                 finding.notes.extend(inferred.iter().cloned().map(Note::Inferred));
             }
-            let edits =
-                if is_fixable { edits.clone() } else { CommentEdits::from([(claim.number, CommentEdit::default())]) };
+            let edits = if is_fixable {
+                edits.clone()
+            } else {
+                CommentEdits::from([(claim.specification_index, CommentEdit::default())])
+            };
             self.report(finding, &claim, edits);
         }
     }
 
     /// Evaluates the regions of the claims on one array, and reports each claim that repeats or contradicts an earlier
     /// claim.
-    fn group(&mut self, claims: Vec<Claim<'s>>, reads: ArrayReads<'_>) -> ClaimGroup<'s> {
+    fn group_claims(&mut self, claims: Vec<Claim<'s>>, reads: ArrayReads<'_>) -> ClaimGroup<'s> {
         let mut group =
-            ClaimGroup { standing: Vec::new(), clashing: Vec::new(), meaningless: Vec::new(), all_stand: true };
+            ClaimGroup { consistent: Vec::new(), clashing: Vec::new(), unevaluable: Vec::new(), is_consistent: true };
         for claim in claims {
             let denoted_claim = match claim::denote(self.input, claim) {
                 Ok(denoted_claim) => denoted_claim,
                 Err(finding) => {
-                    group.all_stand = false;
-                    group.meaningless.push((claim, *finding));
+                    group.is_consistent = false;
+                    group.unevaluable.push((claim, *finding));
                     continue;
                 }
             };
-            match clash::clash(self.input, &group.standing, &denoted_claim, self.solver) {
-                None => group.standing.push(denoted_claim),
+            match clash::find_clash(self.input, &group.consistent, &denoted_claim, self.solver) {
+                None => group.consistent.push(denoted_claim),
                 Some((finding, earlier)) => {
                     let is_repetition = finding.rule == &rules::DUPLICATE_SPECIFICATION;
                     let dropped_claim = match is_repetition {
                         true => Some(&denoted_claim),
-                        false => self.contradicted(&group.standing[earlier], &denoted_claim, reads),
+                        false => self.claim_to_blame(&group.consistent[earlier], &denoted_claim, reads),
                     };
-                    let edits =
-                        dropped_claim.map(|denoted_claim| fix::dropping([denoted_claim.claim])).unwrap_or_default();
+                    let edits = dropped_claim
+                        .map(|denoted_claim| fix::removal_edits([denoted_claim.claim]))
+                        .unwrap_or_default();
                     self.report(finding, &claim, edits);
-                    group.all_stand &= is_repetition;
+                    group.is_consistent &= is_repetition;
                     group.clashing.push(denoted_claim);
                 }
             }
@@ -362,13 +380,13 @@ impl<'s> Checking<'s, '_> {
 
     /// Chooses which of two contradictory claims to blame: the claim that the code violates, or the later claim if the
     /// code violates both.
-    fn contradicted<'d>(
+    fn claim_to_blame<'d>(
         &mut self,
         earlier: &'d DenotedClaim<'s>,
         later_claim: &'d DenotedClaim<'s>,
         reads: ArrayReads<'_>,
     ) -> Option<&'d DenotedClaim<'s>> {
-        match conformance::violation_of(reads, later_claim, self.solver) {
+        match conformance::claim_violation(reads, later_claim, self.solver) {
             None => Some(earlier),
             Some(Violation::Undecided(_)) => None,
             Some(_) => Some(later_claim),
@@ -377,22 +395,28 @@ impl<'s> Checking<'s, '_> {
 
     /// Returns the edits that replace the claims on one array with the inferred specifications. If a duplicate or
     /// contradictory claim agrees with the code, that claim is retained instead.
-    fn replacement(&mut self, group: &ClaimGroup<'s>, reads: ArrayReads<'_>, inferred: &[String]) -> CommentEdits {
+    fn replacement_edits(
+        &mut self,
+        group: &ClaimGroup<'s>,
+        reads: ArrayReads<'_>,
+        inferred: &[String],
+    ) -> CommentEdits {
         if inferred.is_empty() {
             return CommentEdits::new();
         }
-        let is_satisfied = |claim: &&DenotedClaim<'s>| conformance::violation_of(reads, claim, self.solver).is_none();
+        let is_satisfied =
+            |claim: &&DenotedClaim<'s>| conformance::claim_violation(reads, claim, self.solver).is_none();
         let (right, violated_claims): (Vec<_>, Vec<_>) = group.clashing.iter().partition(is_satisfied);
         let dropped_claims = group
-            .standing
+            .consistent
             .iter()
             .chain(violated_claims)
             .map(|denoted_claim| denoted_claim.claim)
-            .chain(group.beyond_the_rank());
+            .chain(group.claims_beyond_rank());
         let first = dropped_claims.clone().next();
-        let mut edits = fix::dropping(dropped_claims);
+        let mut edits = fix::removal_edits(dropped_claims);
         if let (Some(first), true) = (first, right.is_empty()) {
-            edits.entry(first.number).or_default().added.extend_from_slice(inferred);
+            edits.entry(first.specification_index).or_default().added_specifications.extend_from_slice(inferred);
         }
         edits
     }
@@ -400,28 +424,28 @@ impl<'s> Checking<'s, '_> {
     /// Returns the features of the specification language that a replacement for these claims may use. `fixed` regions
     /// are enabled if the claims use them.
     fn language(&self, group: &ClaimGroup<'_>) -> Language {
-        let have_fixed = group.standing.iter().any(|denoted_claim| {
-            let components = denoted_claim.meaning.union.schemes().iter().flat_map(|scheme| &scheme.components);
+        let have_fixed = group.consistent.iter().any(|denoted_claim| {
+            let components = denoted_claim.denotation.union.schemes().iter().flat_map(|scheme| &scheme.components);
             components
                 .into_iter()
-                .any(|component| matches!(component, Component::Within(interval) if interval.fixed().is_some()))
+                .any(|component| matches!(component, Component::Within(interval) if interval.fixed_index().is_some()))
         });
         Language { paper: self.input.paper, fixed: have_fixed }
     }
 
     /// Reports an `atMost` or `atLeast` bound that holds but could be tighter (S026), at most once for the claims on
     /// one array.
-    fn tighten(&mut self, group: &ClaimGroup<'s>, access: &ArrayAccess) {
+    fn report_loose_bound(&mut self, group: &ClaimGroup<'s>, access: &ArrayAccess) {
         let is_bound = |denoted_claim: &&DenotedClaim<'s>| {
             denoted_claim.claim.attached.specification.approximation != Approximation::Exact
         };
-        let may_tell = group.all_stand && !self.input.paper;
-        let Some(first) = group.standing.iter().find(is_bound).filter(|_| may_tell) else { return };
+        let may_tell = group.is_consistent && !self.input.paper;
+        let Some(first) = group.consistent.iter().find(is_bound).filter(|_| may_tell) else { return };
         let language = self.language(group);
         let regions = regions_of(access, language);
         let is_exact = matches!(regions.as_slice(), [(Approximation::Exact, _)]);
         let are_loose =
-            group.standing.iter().filter(is_bound).any(|denoted_claim| self.is_loose(denoted_claim, &regions));
+            group.consistent.iter().filter(is_bound).any(|denoted_claim| self.is_loose(denoted_claim, &regions));
         if !(is_exact || are_loose) {
             return;
         }
@@ -431,14 +455,18 @@ impl<'s> Checking<'s, '_> {
         let mut finding = finding_at(self.input.scopes.tree, &rules::BOUND_NOT_TIGHT, span, message);
         let inferred = specifications_of(access, language);
         finding.notes.extend(inferred.iter().cloned().map(Note::Inferred));
-        let edits = self.replacement(group, access.into(), &inferred);
+        let edits = self.replacement_edits(group, access.into(), &inferred);
         self.report(finding, &first.claim, edits);
     }
 
     /// Returns whether the inferred `regions` include a tighter bound than the bound that the claim states.
-    fn is_loose(&mut self, denoted_claim: &DenotedClaim<'s>, regions: &[(Approximation, Unf<Interval>)]) -> bool {
+    fn is_loose(
+        &mut self,
+        denoted_claim: &DenotedClaim<'s>,
+        regions: &[(Approximation, UnionNormalForm<Interval>)],
+    ) -> bool {
         let approximation = denoted_claim.claim.attached.specification.approximation;
-        let claimed = denoted_claim.meaning.union.to_index();
+        let claimed = denoted_claim.denotation.union.to_index();
         regions.iter().filter(|(bound, _)| *bound == approximation).any(|(bound, region)| {
             let tight = region.to_index();
             let (larger, smaller) = match bound {
@@ -451,13 +479,13 @@ impl<'s> Checking<'s, '_> {
     }
 
     /// Reports an overlong specification (S021), once for each comment.
-    fn shorten(&mut self, denoted_claim: &DenotedClaim<'s>) {
-        let number = denoted_claim.claim.number;
-        if self.shortened.contains(&number) {
+    fn report_overlong(&mut self, denoted_claim: &DenotedClaim<'s>) {
+        let number = denoted_claim.claim.specification_index;
+        if self.reported_overlong.contains(&number) {
             return;
         }
-        if let Some((finding, region)) = comments::overlong(self.input, denoted_claim) {
-            self.shortened.insert(number);
+        if let Some((finding, region)) = comments::overlong_finding(self.input, denoted_claim) {
+            self.reported_overlong.insert(number);
             let edit = CommentEdit { region: Some(region), ..CommentEdit::default() };
             self.report(finding, &denoted_claim.claim, CommentEdits::from([(number, edit)]));
         }

@@ -1,6 +1,8 @@
 //! Formats sets, offsets and array references for messages.
 
-use camfort_math::region::{Component, DecodedIndex, Direction, IndexScheme, IntegerSet, SOME_FIXED, Unf};
+use camfort_math::region::{
+    Component, DecodedIndex, Direction, IndexScheme, IntegerSet, UNKNOWN_FIXED, UnionNormalForm,
+};
 use camfort_source::Span;
 use camfort_syntax::Tree;
 
@@ -32,20 +34,20 @@ pub(super) fn with_noun(noun: &str, text: &str) -> String {
 }
 
 /// Describes the indices of a read, with the names of its constants: `offset (0, 1)`, `the fixed index 'np' (32)`.
-pub(super) fn read(names: &ConstantNames, indices: &[Option<i64>]) -> String {
-    with_noun("offset", &offsets(names, indices))
+pub(super) fn read_text(names: &ConstantNames, indices: &[Option<i64>]) -> String {
+    with_noun("offset", &offsets_text(names, indices))
 }
 
-fn named_index(names: &ConstantNames, dimension: usize, code: i64) -> String {
+fn named_index_text(names: &ConstantNames, dimension: usize, code: i64) -> String {
     match (names.get(&(dimension, code)), DecodedIndex::decode(code)) {
         (Some(name), DecodedIndex::Fixed(value)) => format!("{FIXED_INDEX} '{name}' ({value})"),
         (Some(name), DecodedIndex::Named(_)) => format!("{FIXED_INDEX} '{name}'"),
-        _ => index(code),
+        _ => index_text(code),
     }
 }
 
 /// Formats a set of indices as `(-1..1, 0) and (0, -1..1)`, with `any` for an unconstrained dimension.
-pub(super) fn set(union: &Unf<IntegerSet>, names: &ConstantNames) -> String {
+pub(super) fn union_text(union: &UnionNormalForm<IntegerSet>, names: &ConstantNames) -> String {
     let boxes: Vec<String> = union.schemes().iter().take(MAX_BOXES).map(|scheme| box_text(scheme, names)).collect();
     let omitted_count = union.schemes().len() - boxes.len();
     match (boxes.len(), omitted_count) {
@@ -56,10 +58,10 @@ pub(super) fn set(union: &Unf<IntegerSet>, names: &ConstantNames) -> String {
 }
 
 fn box_text(scheme: &IndexScheme, names: &ConstantNames) -> String {
-    tuple(scheme.components.iter().enumerate().map(|(dimension, component)| match component {
-        Component::Every => "any".to_owned(),
+    tuple_text(scheme.components.iter().enumerate().map(|(dimension, component)| match component {
+        Component::Unconstrained => "any".to_owned(),
         Component::Within(set) => match set.ranges() {
-            &[(first, last)] if first == last => named_index(names, dimension, first),
+            &[(first, last)] if first == last => named_index_text(names, dimension, first),
             _ => set_text(set),
         },
     }))
@@ -89,25 +91,25 @@ fn set_text(set: &IntegerSet) -> String {
 
 fn range_text(first: i64, last: i64) -> String {
     match (DecodedIndex::decode(first), DecodedIndex::decode(last)) {
-        _ if first == last => index(first),
+        _ if first == last => index_text(first),
         (DecodedIndex::Offset(direction, low), DecodedIndex::Offset(_, high)) => {
-            format!("{low}..{high}{}", along(direction))
+            format!("{low}..{high}{}", direction_text(direction))
         }
-        _ => index(SOME_FIXED),
+        _ => index_text(UNKNOWN_FIXED),
     }
 }
 
 /// Formats one index, given its integer encoding.
-pub(super) fn index(code: i64) -> String {
+pub(super) fn index_text(code: i64) -> String {
     match DecodedIndex::decode(code) {
-        DecodedIndex::Offset(direction, offset) => format!("{offset}{}", along(direction)),
+        DecodedIndex::Offset(direction, offset) => format!("{offset}{}", direction_text(direction)),
         DecodedIndex::Fixed(value) => format!("{FIXED_INDEX} {value}"),
         DecodedIndex::Named(_) => format!("{FIXED_INDEX} of a named constant"),
-        DecodedIndex::SomeFixed => SOME_FIXED_INDEX.to_owned(),
+        DecodedIndex::UnknownFixed => SOME_FIXED_INDEX.to_owned(),
     }
 }
 
-fn along(direction: Direction) -> String {
+fn direction_text(direction: Direction) -> String {
     match direction {
         Direction::Usual => String::new(),
         Direction::Along(dimension) => format!(" along {dimension}"),
@@ -116,14 +118,14 @@ fn along(direction: Direction) -> String {
 }
 
 /// Formats the indices of a read, with the names of its fixed indices.
-pub fn offsets(names: &ConstantNames, offsets: &[Option<i64>]) -> String {
+pub fn offsets_text(names: &ConstantNames, offsets: &[Option<i64>]) -> String {
     let component = |(dimension, offset): (usize, &Option<i64>)| {
-        offset.map_or_else(|| "any".to_owned(), |code| named_index(names, dimension, code))
+        offset.map_or_else(|| "any".to_owned(), |code| named_index_text(names, dimension, code))
     };
-    tuple(offsets.iter().enumerate().map(component))
+    tuple_text(offsets.iter().enumerate().map(component))
 }
 
-fn tuple(components: impl Iterator<Item = String>) -> String {
+fn tuple_text(components: impl Iterator<Item = String>) -> String {
     let components: Vec<String> = components.collect();
     match components.as_slice() {
         [component] => component.clone(),
@@ -133,11 +135,11 @@ fn tuple(components: impl Iterator<Item = String>) -> String {
 
 /// Returns the source text of a span without blanks and continuations, for quoting in a message. Returns `None` if the
 /// text cannot be traced to source lines, as in a macro expansion.
-pub(super) fn compact(tree: &Tree, span: Span) -> Option<String> {
+pub(super) fn compact_text(tree: &Tree, span: Span) -> Option<String> {
     let bytes = tree.source.texts.bytes(span);
     let is_one_line = memchr::memchr2(b'\n', b'\r', bytes).is_none();
     let statement = || tree.source.statements.iter().find(|statement| statement.span.encloses(span));
-    let source = if is_one_line { bytes.to_vec() } else { tree.source.part_of(statement()?, span)? };
+    let source = if is_one_line { bytes.to_vec() } else { tree.source.statement_part(statement()?, span)? };
     let source = String::from_utf8_lossy(&source);
     Some(source.chars().filter(|character| !character.is_whitespace() && !character.is_control()).collect())
 }
@@ -145,7 +147,7 @@ pub(super) fn compact(tree: &Tree, span: Span) -> Option<String> {
 /// Builds the text of a reference, such as `a(i+1,j)`, that reads an array at the given indices. The text is adapted
 /// from an existing read, whose subscript is retained in each dimension where all reads have a fixed index. Returns
 /// `None` for sections and for reads inside functions.
-pub(super) fn reference_at(
+pub(super) fn reference_text_at(
     input: CheckInput<'_>,
     left: &LeftSide,
     access: &ArrayAccess,
@@ -157,7 +159,7 @@ pub(super) fn reference_at(
         read.coordinates.iter().any(|coordinate| matches!(coordinate, Coordinate::Relative(Axis::Section(_), _)))
     };
     let is_pattern = |read: &&ClassifiedRead| read.ordinal == 0 && (input.paper || !has_section(read));
-    let pattern = reads.iter().find(|read| read.is_plain).or_else(|| reads.iter().find(is_pattern))?;
+    let pattern = reads.iter().find(|read| read.is_direct).or_else(|| reads.iter().find(is_pattern))?;
     let axes_in = |dimension: usize| {
         reads.iter().filter_map(move |read| match read.coordinates.get(dimension)? {
             Coordinate::Relative(axis, _) => Some((*axis, read.subscripts[dimension].span)),
@@ -172,11 +174,12 @@ pub(super) fn reference_at(
             DecodedIndex::Offset(Direction::Free, _) => {
                 axes_in(dimension).map(|(axis, _)| axis).find(|axis| !left.axes.contains_key(axis))
             }
-            DecodedIndex::Offset(Direction::Usual, _) => match access.usual[dimension].and_then(left_axis) {
+            DecodedIndex::Offset(Direction::Usual, _) => match access.default_dimensions[dimension].and_then(left_axis)
+            {
                 Some(axis) => Some(axis),
                 None => axes_in(dimension).next().map(|(axis, _)| axis),
             },
-            DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::SomeFixed => None,
+            DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::UnknownFixed => None,
         };
         subscripts.push(match (DecodedIndex::decode(code), axis) {
             (DecodedIndex::Offset(_, offset), Some(axis)) => {
@@ -185,11 +188,11 @@ pub(super) fn reference_at(
                     .flat_map(axes_in)
                     .find(|(read_axis, _)| *read_axis == axis)
                     .map(|(_, span)| span);
-                over_axis(input, axis, spelt_in, constant)
+                axis_offset_text(input, axis, spelt_in, constant)
             }
             (DecodedIndex::Offset(direction, offset), None) => match origin(left, access, dimension, direction) {
                 Some(origin) => origin.with_offset(origin.offset.checked_add(offset)?)?.text()?,
-                None => compact(input.scopes.tree, pattern.subscripts.get(dimension)?.span)?,
+                None => compact_text(input.scopes.tree, pattern.subscripts.get(dimension)?.span)?,
             },
             (index, _) => match (names.get(&(dimension, code)), index) {
                 (Some(name), _) => name.to_string(),
@@ -198,7 +201,7 @@ pub(super) fn reference_at(
             },
         });
     }
-    reference_with(input.scopes.tree, pattern.span, &pattern.subscripts, &subscripts)
+    reference_with_subscripts(input.scopes.tree, pattern.span, &pattern.subscripts, &subscripts)
 }
 
 /// Returns the origin of the offsets in one dimension of an array, if it is not a DO variable.
@@ -209,24 +212,24 @@ pub(super) fn origin(
     direction: Direction,
 ) -> Option<BasedIndex> {
     access.reads.iter().find_map(|read| DecodedIndex::decode(read.offsets[dimension]?).direction())?;
-    match (direction, access.usual[dimension]) {
+    match (direction, access.default_dimensions[dimension]) {
         (Direction::Along(left_dimension), _) | (Direction::Usual, Some(left_dimension)) => {
             left.bases().find(|&(index, _)| index + 1 == left_dimension).map(|(_, origin)| origin.clone())
         }
         (Direction::Usual | Direction::Free, _) => {
-            let mut bases = access.classified.iter().filter_map(|read| read.based(dimension));
+            let mut bases = access.classified.iter().filter_map(|read| read.based_index(dimension));
             bases.find(|index| index.kind != BaseKind::Row)?.with_offset(0)
         }
     }
 }
 
 /// Formats a loop variable plus a constant, such as `i+1`. The variable is spelt as in the source at `spelt_in`.
-pub(super) fn over_axis(input: CheckInput<'_>, axis: Axis, spelt_in: Option<Span>, constant: i64) -> String {
+pub(super) fn axis_offset_text(input: CheckInput<'_>, axis: Axis, spelt_in: Option<Span>, constant: i64) -> String {
     let variable = match axis {
         Axis::Section(_) => return ":".to_owned(),
         Axis::Variable(symbol) => {
             let name = input.scopes.tree.names.text(input.scopes.resolved.symbol(symbol).name);
-            let source = spelt_in.and_then(|span| compact(input.scopes.tree, span)).unwrap_or_default();
+            let source = spelt_in.and_then(|span| compact_text(input.scopes.tree, span)).unwrap_or_default();
             let is_sign = |character: char| !(character.is_ascii_alphanumeric() || character == '_');
             let spelling = source.split(is_sign).find(|word| word.eq_ignore_ascii_case(name));
             spelling.unwrap_or(name).to_owned()
@@ -237,7 +240,7 @@ pub(super) fn over_axis(input: CheckInput<'_>, axis: Axis, spelt_in: Option<Span
 
 /// Returns the text of an array reference with its subscripts replaced and its blanks removed. Returns `None` if the
 /// reference comes from a macro or an included file.
-pub(super) fn reference_with(
+pub(super) fn reference_with_subscripts(
     tree: &Tree,
     reference: Span,
     written_subscripts: &[WrittenSubscript],
@@ -249,10 +252,10 @@ pub(super) fn reference_with(
         if span.start < from || span.start == reference.start || span.end > reference.end {
             return None;
         }
-        text += &compact(tree, Span::new(from, span.start))?;
+        text += &compact_text(tree, Span::new(from, span.start))?;
         text += subscript;
         from = span.end;
     }
-    text += &compact(tree, Span::new(from, reference.end))?;
+    text += &compact_text(tree, Span::new(from, reference.end))?;
     Some(text)
 }

@@ -11,7 +11,7 @@ use camfort_syntax::{StatementId, Tree};
 
 use super::attributed::{CommentEdit, CommentEdits};
 use super::input::CheckInput;
-use crate::attach::{Attached, CommentLines};
+use crate::attach::{AttachedSpecification, CommentLines};
 use crate::spec::{OldSpelling, Specification, SpecificationText};
 
 /// The line changes for the specification comments above one statement.
@@ -27,7 +27,7 @@ pub(super) struct RewrittenGroup {
 pub(super) type RewrittenGroups = BTreeMap<StatementId, RewrittenGroup>;
 
 /// Converts comment edits to changes of source lines, grouped by the statement below the comments.
-pub(super) fn rewritten(input: CheckInput<'_>, edits: &CommentEdits) -> RewrittenGroups {
+pub(super) fn rewrite_groups(input: CheckInput<'_>, edits: &CommentEdits) -> RewrittenGroups {
     let tree = input.scopes.tree;
     let mut groups: BTreeMap<StatementId, Vec<usize>> = BTreeMap::new();
     for (number, attached) in input.specifications.attached.iter().enumerate() {
@@ -37,11 +37,13 @@ pub(super) fn rewritten(input: CheckInput<'_>, edits: &CommentEdits) -> Rewritte
     let rewritten = groups.into_iter().map(|(statement, numbers)| {
         let comments = numbers.into_iter().map(|number| GroupComment::new(input, number, edits.get(&number)));
         let comments: Vec<GroupComment<'_>> = comments.collect();
-        let joined = joined(tree, &comments);
+        let joined = regenerate_group(tree, &comments);
         let is_joined = joined.is_some();
         let changes = joined.unwrap_or_else(|| {
             let edited = comments.iter().filter(|comment| comment.is_edited);
-            edited.filter_map(|comment| Some((comment.number, comment.instead(tree, &comment.texts)?))).collect()
+            edited
+                .filter_map(|comment| Some((comment.specification_index, comment.replacement(tree, &comment.texts)?)))
+                .collect()
         });
         (statement, RewrittenGroup { changes, is_joined })
     });
@@ -64,17 +66,17 @@ pub(super) fn last_of_inferred_group(
     }
     let comments: Vec<_> = numbers.map(|number| GroupComment::new(input, number, None)).collect();
     let between = lines_between_inferred(input.scopes.tree, &comments)?;
-    comments.last().filter(|_| between.is_empty()).map(|last| last.number)
+    comments.last().filter(|_| between.is_empty()).map(|last| last.specification_index)
 }
 
 struct GroupComment<'s> {
-    number: usize,
-    attached: &'s Attached,
+    specification_index: usize,
+    attached: &'s AttachedSpecification,
     /// The lines of the comment after the edit.
     texts: Vec<String>,
     is_edited: bool,
     /// Whether the edit changes which arrays the comment describes.
-    is_of_other_arrays: bool,
+    changes_arrays: bool,
     /// Whether the comment's text is replaced completely.
     is_replaced: bool,
 }
@@ -85,24 +87,24 @@ impl<'s> GroupComment<'s> {
         let empty_edit = CommentEdit::default();
         let edit = edit.unwrap_or(&empty_edit);
         GroupComment {
-            number,
+            specification_index: number,
             attached,
-            texts: texts(attached, edit),
+            texts: edited_lines(attached, edit),
             is_edited: !edit.is_empty(),
-            is_of_other_arrays: !edit.dropped.is_empty() || !edit.added.is_empty(),
-            is_replaced: attached.specification.variables.iter().all(|name| edit.dropped.contains(&name.offset)),
+            changes_arrays: !edit.removed_arrays.is_empty() || !edit.added_specifications.is_empty(),
+            is_replaced: attached.specification.variables.iter().all(|name| edit.removed_arrays.contains(&name.offset)),
         }
     }
 
     /// Returns whether the edited comment is one line in the form that `infer` writes.
-    fn is_as_inferred(&self) -> bool {
-        let Attached { specification, text, .. } = self.attached;
+    fn has_inferred_form(&self) -> bool {
+        let AttachedSpecification { specification, text, .. } = self.attached;
         let is_in_its_words = text.text.trim_ascii_end() == specification.to_string().as_bytes();
         (self.is_replaced || is_in_its_words && !specification.region.has_variables()) && text.comments.len() == 1
     }
 
-    fn instead(&self, tree: &Tree, texts: &[String]) -> Option<LineChange> {
-        lines_instead(tree, &self.attached.text, texts)
+    fn replacement(&self, tree: &Tree, texts: &[String]) -> Option<LineChange> {
+        comment_replacement(tree, &self.attached.text, texts)
     }
 }
 
@@ -111,30 +113,30 @@ impl<'s> GroupComment<'s> {
 fn lines_between_inferred<'t>(tree: &'t Tree, comments: &[GroupComment<'_>]) -> Option<Vec<&'t [u8]>> {
     let lines = |comment: &GroupComment<'_>| {
         CommentLines::from_text(tree, &comment.attached.text)
-            .filter(|comment_lines| comment_lines.is_in_root && comment.is_as_inferred())
+            .filter(|comment_lines| comment_lines.is_in_root && comment.has_inferred_form())
     };
     let comment_lines: Vec<CommentLines> = comments.iter().map(lines).collect::<Option<_>>()?;
     let between = comment_lines.windows(2).flat_map(|pair| pair[0].lines_up_to(&pair[1]));
     let between = between.map(|line| tree.source.texts.root().line(line));
-    comment_lines.iter().all(|lines| lines.is_like(&comment_lines[0])).then(|| between.collect())
+    comment_lines.iter().all(|lines| lines.has_same_layout(&comment_lines[0])).then(|| between.collect())
 }
 
 /// Regenerates the specification comments above one statement as a whole. Returns `None` if each comment should be
 /// edited separately instead.
-fn joined(tree: &Tree, comments: &[GroupComment<'_>]) -> Option<BTreeMap<usize, LineChange>> {
+fn regenerate_group(tree: &Tree, comments: &[GroupComment<'_>]) -> Option<BTreeMap<usize, LineChange>> {
     // Nothing may move into a branch of the preprocessor, or out of one.
     let is_directive = |line: &&[u8]| line.trim_ascii_start().starts_with(b"#");
-    let is_wanted = comments.iter().any(|comment| comment.is_of_other_arrays);
+    let is_wanted = comments.iter().any(|comment| comment.changes_arrays);
     if !is_wanted || lines_between_inferred(tree, comments)?.iter().any(is_directive) {
         return None;
     }
-    let mut lines = put_together(comments.iter().flat_map(|comment| comment.texts.iter().map(String::as_str)));
+    let mut lines = merge_specifications(comments.iter().flat_map(|comment| comment.texts.iter().map(String::as_str)));
     let mut changes = BTreeMap::new();
     for (index, comment) in comments.iter().enumerate() {
         let count = if index + 1 == comments.len() { lines.len() } else { lines.len().min(1) };
         let texts: Vec<String> = lines.drain(..count).collect();
         if comment.is_edited || texts != comment.texts {
-            changes.insert(comment.number, comment.instead(tree, &texts)?);
+            changes.insert(comment.specification_index, comment.replacement(tree, &texts)?);
         }
     }
     Some(changes)
@@ -142,7 +144,7 @@ fn joined(tree: &Tree, comments: &[GroupComment<'_>]) -> Option<BTreeMap<usize, 
 
 /// Merges specifications that differ only in their arrays into one line each. The lines are sorted by their first
 /// array.
-fn put_together<'t>(texts: impl Iterator<Item = &'t str>) -> Vec<String> {
+fn merge_specifications<'t>(texts: impl Iterator<Item = &'t str>) -> Vec<String> {
     let mut by_region: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for text in texts {
         let Some((region, names)) = text.rsplit_once(" :: ") else { continue };
@@ -160,10 +162,10 @@ fn put_together<'t>(texts: impl Iterator<Item = &'t str>) -> Vec<String> {
 }
 
 /// Returns the lines of a comment after an edit.
-fn texts(attached: &Attached, edit: &CommentEdit) -> Vec<String> {
+fn edited_lines(attached: &AttachedSpecification, edit: &CommentEdit) -> Vec<String> {
     let specification = &attached.specification;
     let variables: Vec<_> =
-        specification.variables.iter().filter(|name| !edit.dropped.contains(&name.offset)).cloned().collect();
+        specification.variables.iter().filter(|name| !edit.removed_arrays.contains(&name.offset)).cloned().collect();
     let mut texts = Vec::new();
     if !variables.is_empty() {
         texts.push(match &edit.region {
@@ -171,18 +173,19 @@ fn texts(attached: &Attached, edit: &CommentEdit) -> Vec<String> {
             None => {
                 let head = specification.variables.first().map_or(0, |name| name.offset);
                 let names: Vec<&str> = variables.iter().map(|name| name.text.as_str()).collect();
-                let is_planned = |word: &&OldSpelling| edit.old_words.contains(&word.offset);
-                let region = todays_words(&attached.text, attached.old_spellings.iter().filter(is_planned), head);
+                let is_planned = |word: &&OldSpelling| edit.obsolete_keywords.contains(&word.offset);
+                let region =
+                    with_current_keywords(&attached.text, attached.old_spellings.iter().filter(is_planned), head);
                 format!("{} {}", region.trim_end(), names.join(", "))
             }
         });
     }
-    texts.extend(edit.added.iter().cloned());
+    texts.extend(edit.added_specifications.iter().cloned());
     texts
 }
 
 /// Returns the text of a specification up to the offset `end`, with obsolete keywords replaced by current ones.
-pub(super) fn todays_words<'w>(
+pub(super) fn with_current_keywords<'w>(
     text: &SpecificationText,
     words: impl Iterator<Item = &'w OldSpelling>,
     end: usize,
@@ -199,6 +202,6 @@ pub(super) fn todays_words<'w>(
 }
 
 /// Returns the change that replaces a comment of the input file with one line for each of `texts`.
-pub(super) fn lines_instead(tree: &Tree, text: &SpecificationText, texts: &[String]) -> Option<LineChange> {
-    CommentLines::from_text(tree, text).filter(|lines| lines.is_in_root).map(|lines| lines.instead(texts))
+pub(super) fn comment_replacement(tree: &Tree, text: &SpecificationText, texts: &[String]) -> Option<LineChange> {
+    CommentLines::from_text(tree, text).filter(|lines| lines.is_in_root).map(|lines| lines.replacement(texts))
 }

@@ -3,90 +3,92 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_math::region::{
-    ANY_FIXED, Component, DecodedIndex, Direction, Extent, IndexScheme, IntegerSet, Interval, SOME_FIXED, Unf,
+    ANY_FIXED, Component, DecodedIndex, Direction, Extent, IndexScheme, IntegerSet, Interval, UNKNOWN_FIXED,
+    UnionNormalForm,
 };
 use camfort_solve::{Answer, Native, Solver};
 use camfort_source::Span;
 
-use crate::computations::{ClassifiedRead, Coordinate, Offsets, RelativeRead, spoken};
-use crate::infer::scheme;
+use crate::computations::{ClassifiedRead, Coordinate, Offsets, RelativeRead, specifiable_offsets};
+use crate::infer::subscript_scheme;
 use crate::spec::Approximation;
 
 /// The two sets of indices that are compared for one array: the set that the code reads, and the specified set.
 #[derive(Clone, Debug)]
 pub(super) struct ComparedSets {
     /// The indices that the code reads.
-    pub code: Unf<IntegerSet>,
+    pub code: UnionNormalForm<IntegerSet>,
     /// The indices that the specification describes.
-    pub specified: Unf<IntegerSet>,
+    pub specified: UnionNormalForm<IntegerSet>,
     /// The individual reads that make up `code`.
-    pub spoken: Vec<Offsets>,
+    pub reads: Vec<Offsets>,
     /// For each dimension, whether the comparison treats all fixed indices in that dimension as equal.
-    alike: Vec<bool>,
+    is_fixed_merged: Vec<bool>,
 }
 
 impl ComparedSets {
     /// Builds the sets for the given reads and a region. A dimension in which every read is fixed is compared only if
     /// the region has fixed indices there. If the region allows any fixed index in a dimension, all fixed indices there
     /// are treated as equal.
-    pub(super) fn new(reads: &[RelativeRead], meaning: &Unf<Interval>) -> Self {
+    pub(super) fn new(reads: &[RelativeRead], meaning: &UnionNormalForm<Interval>) -> Self {
         let specified = meaning.to_index();
         let components = |dimension: usize| specified.schemes().iter().map(move |scheme| &scheme.components[dimension]);
         let speaks_of_fixed = |dimension: usize| dimension < specified.rank() && components(dimension).any(has_fixed);
-        let read_offsets = spoken(reads, speaks_of_fixed);
+        let read_offsets = specifiable_offsets(reads, speaks_of_fixed);
         let code = union_of(read_offsets.iter(), specified.rank());
         let merged_dimensions =
             (0..specified.rank()).map(|dimension| components(dimension).any(holds_any_fixed)).collect();
-        ComparedSets { code, specified, spoken: read_offsets, alike: Vec::new() }.made_alike(merged_dimensions)
+        ComparedSets { code, specified, reads: read_offsets, is_fixed_merged: Vec::new() }
+            .merge_fixed(merged_dimensions)
     }
 
     /// Returns the sets with all fixed indices treated as equal.
-    pub(super) fn with_fixed_alike(&self) -> Self {
-        self.clone().made_alike(vec![true; self.specified.rank()])
+    pub(super) fn with_fixed_merged(&self) -> Self {
+        self.clone().merge_fixed(vec![true; self.specified.rank()])
     }
 
-    fn made_alike(self, merged_dimensions: Vec<bool>) -> Self {
+    fn merge_fixed(self, merged_dimensions: Vec<bool>) -> Self {
         if !merged_dimensions.contains(&true) {
-            return ComparedSets { alike: merged_dimensions, ..self };
+            return ComparedSets { is_fixed_merged: merged_dimensions, ..self };
         }
         ComparedSets {
-            code: with_fixed_alike(&self.code, &merged_dimensions),
-            specified: with_fixed_alike(&self.specified, &merged_dimensions),
-            alike: merged_dimensions,
+            code: with_fixed_merged(&self.code, &merged_dimensions),
+            specified: with_fixed_merged(&self.specified, &merged_dimensions),
+            is_fixed_merged: merged_dimensions,
             ..self
         }
     }
 
     /// Returns the positions, in the list of reads, of the reads that are outside the specified set.
-    pub(super) fn outside(&self) -> Vec<usize> {
+    pub(super) fn reads_outside(&self) -> Vec<usize> {
         let mut native = Native::default();
         let is_outside = |index: &usize| {
-            let read = union_of(std::iter::once(&self.spoken[*index]), self.specified.rank());
-            native.difference(&with_fixed_alike(&read, &self.alike), &self.specified) != Answer::Empty
+            let read = union_of(std::iter::once(&self.reads[*index]), self.specified.rank());
+            native.difference(&with_fixed_merged(&read, &self.is_fixed_merged), &self.specified) != Answer::Empty
         };
-        (0..self.spoken.len()).filter(is_outside).collect()
+        (0..self.reads.len()).filter(is_outside).collect()
     }
 
     /// Prepares an index vector on which the sets differ for use in a message. In each dimension whose fixed indices
     /// are treated as equal, a fixed index is replaced by the unknown fixed index.
     pub(super) fn reported_witness(&self, mut vector: Vec<i64>) -> Vec<i64> {
-        for (code, is_merged) in vector.iter_mut().zip(&self.alike) {
+        for (code, is_merged) in vector.iter_mut().zip(&self.is_fixed_merged) {
             if *is_merged && (ANY_FIXED.0..=ANY_FIXED.1).contains(code) {
-                *code = SOME_FIXED;
+                *code = UNKNOWN_FIXED;
             }
         }
         vector
     }
 
     /// Returns whether either set contains a fixed index.
-    pub(super) fn have_fixed(&self) -> bool {
+    pub(super) fn has_fixed_index(&self) -> bool {
         let schemes = self.code.schemes().iter().chain(self.specified.schemes());
         schemes.flat_map(|scheme| &scheme.components).any(has_fixed)
     }
 
     /// Returns the first dimension, counted from 0, in which the code uses a different loop variable from the specified
     /// one.
-    pub(super) fn other_direction(&self, approximation: Approximation) -> Option<usize> {
+    pub(super) fn mismatched_dimension(&self, approximation: Approximation) -> Option<usize> {
         let has_mismatch = |dimension: &usize| {
             let (code, specified) = (directions(&self.code, *dimension), directions(&self.specified, *dimension));
             let both_have_some = !code.is_empty() && !specified.is_empty();
@@ -102,7 +104,7 @@ impl ComparedSets {
 }
 
 /// Returns the directions (the loop variables) of the offsets in one dimension of a union.
-pub(super) fn directions(union: &Unf<IntegerSet>, dimension: usize) -> BTreeSet<Direction> {
+pub(super) fn directions(union: &UnionNormalForm<IntegerSet>, dimension: usize) -> BTreeSet<Direction> {
     let mut directions = BTreeSet::new();
     for scheme in union.schemes() {
         let Some(Component::Within(set)) = scheme.components.get(dimension) else { continue };
@@ -112,8 +114,8 @@ pub(super) fn directions(union: &Unf<IntegerSet>, dimension: usize) -> BTreeSet<
 }
 
 /// Returns the set of all index vectors that the given array reads access.
-pub(super) fn union_of<'r>(reads: impl Iterator<Item = &'r Offsets>, rank: usize) -> Unf<IntegerSet> {
-    Unf::new(rank, reads.map(scheme)).to_index()
+pub(super) fn union_of<'r>(reads: impl Iterator<Item = &'r Offsets>, rank: usize) -> UnionNormalForm<IntegerSet> {
+    UnionNormalForm::new(rank, reads.map(subscript_scheme)).to_index()
 }
 
 fn any_fixed() -> IntegerSet {
@@ -129,7 +131,7 @@ fn holds_any_fixed(component: &Component<IntegerSet>) -> bool {
 }
 
 /// Widens every fixed index in the given dimensions to all fixed indices.
-fn with_fixed_alike(union: &Unf<IntegerSet>, dimensions: &[bool]) -> Unf<IntegerSet> {
+fn with_fixed_merged(union: &UnionNormalForm<IntegerSet>, dimensions: &[bool]) -> UnionNormalForm<IntegerSet> {
     let widen = |(dimension, component): (usize, &Component<IntegerSet>)| match component {
         Component::Within(set) if dimensions[dimension] && has_fixed(component) => {
             Component::Within(set.union(&any_fixed()))
@@ -137,11 +139,11 @@ fn with_fixed_alike(union: &Unf<IntegerSet>, dimensions: &[bool]) -> Unf<Integer
         unchanged_component => unchanged_component.clone(),
     };
     let scheme = |scheme: &IndexScheme| IndexScheme::new(scheme.components.iter().enumerate().map(widen).collect());
-    Unf::new(union.rank(), union.schemes().iter().map(scheme))
+    UnionNormalForm::new(union.rank(), union.schemes().iter().map(scheme))
 }
 
 /// Returns the groups of two or more references with the same subscripts, in source order.
-pub(super) fn repeated(classified: &[ClassifiedRead]) -> Vec<BTreeSet<Span>> {
+pub(super) fn repeated_references(classified: &[ClassifiedRead]) -> Vec<BTreeSet<Span>> {
     let mut by_subscripts: BTreeMap<&[Coordinate], BTreeSet<Span>> = BTreeMap::new();
     for read in classified {
         by_subscripts.entry(&read.coordinates).or_default().insert(read.span);

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use camfort_diagnostics::{Levels, Registry};
-use camfort_math::region::{IntegerSet, Unf};
+use camfort_math::region::{IntegerSet, UnionNormalForm};
 use camfort_project::workspace::{Project, SourceOptions};
 use camfort_solve::Answer;
 
@@ -14,17 +14,17 @@ use crate::computations;
 use crate::infer::Inference;
 
 /// A solver that always gives the same answer.
-struct Stubborn(Answer);
+struct ConstantSolver(Answer);
 
-impl Solver for Stubborn {
-    fn difference(&mut self, _: &Unf<IntegerSet>, _: &Unf<IntegerSet>) -> Answer {
+impl Solver for ConstantSolver {
+    fn difference(&mut self, _: &UnionNormalForm<IntegerSet>, _: &UnionNormalForm<IntegerSet>) -> Answer {
         self.0.clone()
     }
 }
 
 /// Checks a loop that has the given specifications above `b(i) = a(i) + a(i-1)`, with a solver that always returns
 /// `answer`.
-fn checked(comments: &str, answer: Answer) -> Checked {
+fn check_with_answer(comments: &str, answer: Answer) -> CheckedFile {
     let text = format!(
         "subroutine s(a, b, n)\ninteger :: n, i\nreal :: a(n), b(n)\ndo i = 2, n\n{comments}b(i) = a(i) + a(i-1)\nend do\nend\n"
     );
@@ -33,7 +33,7 @@ fn checked(comments: &str, answer: Answer) -> Checked {
     let (tree, resolved) = (view.tree(), view.names());
     let regions = RegionsByFile::default();
     let modules = ModuleRegions::new(&project, &regions);
-    let specifications = attach::specifications(tree, resolved, modules);
+    let specifications = attach::find_specifications(tree, resolved, modules);
     let specified_statements: BTreeSet<_> = specifications.attached.iter().map(|attached| attached.statement).collect();
     let computations =
         computations::computations(tree, resolved, false, &specified_statements, &computations::NoLibrary);
@@ -50,33 +50,33 @@ fn checked(comments: &str, answer: Answer) -> Checked {
         require: Require::Nothing,
         registry: Registry::new(&[]),
         levels: &Levels::default(),
-        is_checked_itself: &|_| false,
-        only: None,
+        is_input_file: &|_| false,
+        filter: None,
     };
-    check(input, &mut Stubborn(answer), request, Vec::new())
+    check(input, &mut ConstantSolver(answer), request, Vec::new())
 }
 
-fn codes(checked: &Checked) -> Vec<&'static str> {
+fn codes(checked: &CheckedFile) -> Vec<&'static str> {
     checked.findings.iter().map(|finding| finding.rule.code).collect()
 }
 
-const RIGHT: &str = "!= stencil readOnce, backward(depth=1, dim=1) :: a\n";
+const CORRECT_SPECIFICATION: &str = "!= stencil readOnce, backward(depth=1, dim=1) :: a\n";
 
 #[test]
 fn an_undecided_check_does_not_pass() {
-    let result = checked(RIGHT, Answer::Unknown("limit".to_owned()));
-    assert_eq!((codes(&result), result.specifications, result.holding), (vec!["S016"], 1, 0));
-    assert!(result.broken.contains(&rules::UNDECIDED) && result.findings[0].fix.is_none());
+    let result = check_with_answer(CORRECT_SPECIFICATION, Answer::Unknown("limit".to_owned()));
+    assert_eq!((codes(&result), result.specification_count, result.holding_count), (vec!["S016"], 1, 0));
+    assert!(result.violated_rules.contains(&rules::UNDECIDED) && result.findings[0].fix.is_none());
     // A missing `readOnce` is reported only for a region that conforms.
-    let without_read_once = RIGHT.replace("readOnce, ", "");
-    assert_eq!(codes(&checked(&without_read_once, Answer::Unknown("limit".to_owned()))), ["S016"]);
+    let without_read_once = CORRECT_SPECIFICATION.replace("readOnce, ", "");
+    assert_eq!(codes(&check_with_answer(&without_read_once, Answer::Unknown("limit".to_owned()))), ["S016"]);
 }
 
 #[test]
 fn it_is_the_solver_who_decides() {
-    let wrong_specification = RIGHT.replace("backward", "forward");
-    let result = checked(&wrong_specification, Answer::Empty);
-    assert_eq!((codes(&result), result.holding), (vec![], 1));
-    let result = checked(RIGHT, Answer::Witness(vec![5]));
-    assert_eq!((codes(&result), result.holding), (vec!["S010"], 0));
+    let wrong_specification = CORRECT_SPECIFICATION.replace("backward", "forward");
+    let result = check_with_answer(&wrong_specification, Answer::Empty);
+    assert_eq!((codes(&result), result.holding_count), (vec![], 1));
+    let result = check_with_answer(CORRECT_SPECIFICATION, Answer::Witness(vec![5]));
+    assert_eq!((codes(&result), result.holding_count), (vec!["S010"], 0));
 }

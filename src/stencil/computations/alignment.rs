@@ -7,7 +7,7 @@ use camfort_syntax::intrinsics::{Intrinsic, ResultShape};
 use camfort_syntax::{ArgumentList, BinaryOperator, Expression, ExpressionKind, UnaryOperator};
 
 use super::Reason;
-use super::reader::Reader;
+use super::reader::ReadCollector;
 
 /// How one dimension of an array expression corresponds to the array sections on the left side of the assignment.
 #[derive(Clone, Debug)]
@@ -17,96 +17,98 @@ pub(super) enum Alignment {
     /// The whole dimension is read for each element of the result.
     Reduced,
     /// The alignment is unknown.
-    Unclear(Reason),
+    Unknown(Reason),
 }
 
 /// How each dimension of an array expression corresponds to the array sections on the left side of the assignment.
 #[derive(Clone, Debug)]
 pub(super) enum Alignments {
     /// One alignment per dimension. The expression must have exactly this rank to conform with the left side.
-    Each(Vec<Alignment>),
+    PerDimension(Vec<Alignment>),
     /// The same alignment for any number of dimensions.
-    All(Alignment),
+    Uniform(Alignment),
 }
 
 impl Alignments {
     /// Returns the alignments of a scalar expression, which has no dimensions.
     pub(super) fn scalar() -> Self {
-        Alignments::Each(Vec::new())
+        Alignments::PerDimension(Vec::new())
     }
 
     /// Returns the alignments of an expression that is aligned with the left side without a shift.
     pub(super) fn aligned(rank: usize) -> Self {
-        Alignments::Each((0..rank).map(|axis| Alignment::Aligned { axis, shift: Ok(0) }).collect())
+        Alignments::PerDimension((0..rank).map(|axis| Alignment::Aligned { axis, shift: Ok(0) }).collect())
     }
 
     /// Returns the alignments of an array expression whose correspondence to the left side is unknown in every
     /// dimension.
-    pub(super) fn unclear() -> Self {
-        Alignments::All(Alignment::Unclear(Reason::NonNeighbourIndex))
+    pub(super) fn unknown() -> Self {
+        Alignments::Uniform(Alignment::Unknown(Reason::NonNeighbourIndex))
     }
 
     pub(super) fn dimension(&self, dimension: usize, rank: usize) -> Alignment {
         match self {
-            Alignments::Each(alignments) if alignments.len() == rank => alignments[dimension].clone(),
-            Alignments::Each(_) => Alignment::Unclear(Reason::NonNeighbourIndex),
-            Alignments::All(alignment) => alignment.clone(),
+            Alignments::PerDimension(alignments) if alignments.len() == rank => alignments[dimension].clone(),
+            Alignments::PerDimension(_) => Alignment::Unknown(Reason::NonNeighbourIndex),
+            Alignments::Uniform(alignment) => alignment.clone(),
         }
     }
 
     pub(super) fn are_scalar(&self) -> bool {
-        matches!(self, Alignments::Each(alignments) if alignments.is_empty())
+        matches!(self, Alignments::PerDimension(alignments) if alignments.is_empty())
     }
 }
 
-impl Reader<'_, '_> {
+impl ReadCollector<'_, '_> {
     /// Collects the reads of an intrinsic function's arguments.
-    pub(super) fn intrinsic(&mut self, function: &Intrinsic, list: &ArgumentList, alignments: &Alignments) {
+    pub(super) fn collect_intrinsic(&mut self, function: &Intrinsic, list: &ArgumentList, alignments: &Alignments) {
         let context = self.context();
         let argument = |keyword: &str| function.argument(keyword, list, &context.tree.names);
         // The argument in the position of DIM may be the mask instead.
-        let dimension = || argument("dim").filter(|dim| !self.is_logical(dim)).map(|dim| context.constant(dim));
+        let dimension = || argument("dim").filter(|dim| !self.is_logical(dim)).map(|dim| context.integer_constant(dim));
         let array_alignments = match function.shape {
             ResultShape::Elemental | ResultShape::Scalar | ResultShape::Bounds => {
-                return self.arguments(list, alignments);
+                return self.collect_arguments(list, alignments);
             }
             ResultShape::Sequence if list.items.len() == function.arguments.len() => {
-                return self.arguments(list, alignments);
+                return self.collect_arguments(list, alignments);
             }
             ResultShape::Shifted => {
-                let shift_amount = argument("shift").and_then(|shift| context.constant(shift));
-                shifted(alignments, dimension().unwrap_or(Some(1)), shift_amount)
+                let shift_amount = argument("shift").and_then(|shift| context.integer_constant(shift));
+                shift_source(alignments, dimension().unwrap_or(Some(1)), shift_amount)
             }
             ResultShape::Transposed => match alignments {
-                Alignments::Each(dimensions) => Alignments::Each(dimensions.iter().rev().cloned().collect()),
-                Alignments::All(alignment) => Alignments::All(alignment.clone()),
+                Alignments::PerDimension(dimensions) => {
+                    Alignments::PerDimension(dimensions.iter().rev().cloned().collect())
+                }
+                Alignments::Uniform(alignment) => Alignments::Uniform(alignment.clone()),
             },
             ResultShape::Spread => spread_source(alignments, dimension().flatten()),
-            ResultShape::Reduction | ResultShape::Location => reduced(alignments, dimension()),
-            ResultShape::VectorProduct => Alignments::All(Alignment::Reduced),
+            ResultShape::Reduction | ResultShape::Location => reduction_source(alignments, dimension()),
+            ResultShape::VectorProduct => Alignments::Uniform(Alignment::Reduced),
             ResultShape::MatrixProduct => {
-                return self.factors([argument("matrix_a"), argument("matrix_b")], alignments);
+                return self.collect_matrix_product([argument("matrix_a"), argument("matrix_b")], alignments);
             }
             ResultShape::Reshaped
             | ResultShape::Packed
             | ResultShape::Unpacked
             | ResultShape::Transferred
             | ResultShape::Sequence
-            | ResultShape::Unknown => Alignments::unclear(),
+            | ResultShape::Unknown => Alignments::unknown(),
         };
         let moves = matches!(function.shape, ResultShape::Shifted | ResultShape::Spread);
-        let other_alignments = if moves { Alignments::unclear() } else { array_alignments.clone() };
+        let other_alignments = if moves { Alignments::unknown() } else { array_alignments.clone() };
         let array = function.arguments.first().and_then(|first| argument(first.name));
         for item in list.items.iter() {
             let Some(argument) = item.expression() else { continue };
             let is_array = array.is_some_and(|array| std::ptr::eq(array, argument));
-            self.expression(argument, if is_array { &array_alignments } else { &other_alignments });
+            self.collect_expression(argument, if is_array { &array_alignments } else { &other_alignments });
         }
     }
 
     /// Collects the reads of a matrix product, which reads a row of the first factor and a column of the second for
     /// each element of the result.
-    fn factors(&mut self, factors: [Option<&Expression>; 2], alignments: &Alignments) {
+    fn collect_matrix_product(&mut self, factors: [Option<&Expression>; 2], alignments: &Alignments) {
         let context = self.context();
         let ranks = factors.map(|factor| context.resolved.rank(context.tree, context.statement, factor?));
         let result_alignment = |dimension: usize, rank: usize| vec![alignments.dimension(dimension, rank)];
@@ -116,16 +118,16 @@ impl Reader<'_, '_> {
             [Some(2), Some(1)] => (result_alignment(0, 1), no_alignments()),
             [Some(1), Some(2)] => (no_alignments(), result_alignment(0, 1)),
             _ => {
-                let unclear = Alignments::unclear();
-                return factors.into_iter().flatten().for_each(|factor| self.expression(factor, &unclear));
+                let unclear = Alignments::unknown();
+                return factors.into_iter().flatten().for_each(|factor| self.collect_expression(factor, &unclear));
             }
         };
         let first = rows.into_iter().chain([Alignment::Reduced]).collect();
         let second = [Alignment::Reduced].into_iter().chain(columns).collect();
         for (factor, dimensions) in factors.into_iter().flatten().zip([first, second]) {
-            let before = self.found.len();
-            self.expression(factor, &Alignments::Each(dimensions));
-            let factor_reads = self.found[before..].iter_mut().filter(|read| read.span == factor.span);
+            let before = self.reads.len();
+            self.collect_expression(factor, &Alignments::PerDimension(dimensions));
+            let factor_reads = self.reads[before..].iter_mut().filter(|read| read.span == factor.span);
             factor_reads.for_each(|read| read.is_factor = true);
         }
     }
@@ -157,21 +159,21 @@ impl Reader<'_, '_> {
 
 /// Returns the alignments of an operator's operands, given the alignments of its result. The operands of a user-defined
 /// operator have unknown alignments, unless the result is a scalar.
-pub(super) fn through_operator(alignments: &Alignments, is_defined: bool) -> Alignments {
+pub(super) fn operand_alignments(alignments: &Alignments, is_defined: bool) -> Alignments {
     match alignments {
         _ if !is_defined || alignments.are_scalar() => alignments.clone(),
-        Alignments::Each(_) | Alignments::All(_) => Alignments::unclear(),
+        Alignments::PerDimension(_) | Alignments::Uniform(_) => Alignments::unknown(),
     }
 }
 
 /// Returns the alignments of the array argument of a shift such as `cshift(a, by, dimension)`.
-fn shifted(alignments: &Alignments, dimension: Option<i64>, amount: Option<i64>) -> Alignments {
+fn shift_source(alignments: &Alignments, dimension: Option<i64>, amount: Option<i64>) -> Alignments {
     let axis = dimension.and_then(|dimension| usize::try_from(dimension.checked_sub(1)?).ok());
-    let (Some(axis), Alignments::Each(dimensions)) = (axis, alignments) else {
+    let (Some(axis), Alignments::PerDimension(dimensions)) = (axis, alignments) else {
         return match alignments {
             // The whole array is read anyway.
-            Alignments::All(Alignment::Reduced) => alignments.clone(),
-            Alignments::Each(_) | Alignments::All(_) => Alignments::unclear(),
+            Alignments::Uniform(Alignment::Reduced) => alignments.clone(),
+            Alignments::PerDimension(_) | Alignments::Uniform(_) => Alignments::unknown(),
         };
     };
     let mut dimensions = dimensions.clone();
@@ -182,37 +184,37 @@ fn shifted(alignments: &Alignments, dimension: Option<i64>, amount: Option<i64>)
             (Ok(_), None) => Err(Reason::SymbolicOffset),
         };
     }
-    Alignments::Each(dimensions)
+    Alignments::PerDimension(dimensions)
 }
 
 /// Returns the alignments of the array argument of a reduction such as SUM, over one dimension or over the whole array.
-fn reduced(alignments: &Alignments, dimension: Option<Option<i64>>) -> Alignments {
+fn reduction_source(alignments: &Alignments, dimension: Option<Option<i64>>) -> Alignments {
     match (dimension, alignments) {
-        (None, _) | (_, Alignments::All(Alignment::Reduced)) => Alignments::All(Alignment::Reduced),
-        (Some(axis), Alignments::Each(dimensions)) => {
+        (None, _) | (_, Alignments::Uniform(Alignment::Reduced)) => Alignments::Uniform(Alignment::Reduced),
+        (Some(axis), Alignments::PerDimension(dimensions)) => {
             let axis = axis.and_then(|axis| usize::try_from(axis.checked_sub(1)?).ok());
             match axis.filter(|&axis| axis <= dimensions.len()) {
                 Some(axis) => {
                     let mut dimensions = dimensions.clone();
                     dimensions.insert(axis, Alignment::Reduced);
-                    Alignments::Each(dimensions)
+                    Alignments::PerDimension(dimensions)
                 }
-                None => Alignments::unclear(),
+                None => Alignments::unknown(),
             }
         }
-        (Some(_), Alignments::All(alignment)) => Alignments::All(alignment.clone()),
+        (Some(_), Alignments::Uniform(alignment)) => Alignments::Uniform(alignment.clone()),
     }
 }
 
 /// Returns the alignments of an array that SPREAD copies along a new dimension.
 fn spread_source(alignments: &Alignments, dimension: Option<i64>) -> Alignments {
     match (alignments, dimension.and_then(|dimension| usize::try_from(dimension.checked_sub(1)?).ok())) {
-        (Alignments::All(alignment), _) => Alignments::All(alignment.clone()),
-        (Alignments::Each(dimensions), Some(axis)) if axis < dimensions.len() => {
+        (Alignments::Uniform(alignment), _) => Alignments::Uniform(alignment.clone()),
+        (Alignments::PerDimension(dimensions), Some(axis)) if axis < dimensions.len() => {
             let mut dimensions = dimensions.clone();
             dimensions.remove(axis);
-            Alignments::Each(dimensions)
+            Alignments::PerDimension(dimensions)
         }
-        _ => Alignments::unclear(),
+        _ => Alignments::unknown(),
     }
 }

@@ -1,7 +1,7 @@
 //! Finds the reads made through function references, using function summaries ([`super::function`]) and the expressions
 //! of statement functions.
 
-use camfort_semantics::flow::canonical;
+use camfort_semantics::flow::canonical_symbol;
 use camfort_semantics::names::{ExpressionContext, PartClass, PassedObject, ScopeKind, SymbolId, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 use camfort_source::{Span, limits};
@@ -9,87 +9,90 @@ use camfort_syntax::{Argument, ArgumentList, Expression, ExpressionKind, Part, R
 
 use super::Reason;
 use super::alignment::Alignments;
-use super::dimension::{DimensionKind, Start};
+use super::dimension::{DimensionKind, SectionStart};
 use super::function::{
     FunctionArray, FunctionDummy, FunctionIndex, FunctionRead, FunctionReads, FunctionSubscript, leading_extents,
-    object_argument, with_object,
+    object_argument, with_passed_object,
 };
-use super::reader::Reader;
+use super::reader::ReadCollector;
 use super::subscript::{ArrayReference, Subscript, SubscriptKind, spelling};
-use crate::indices::{Bindings, Evaluator, Index, IndexSum, OpaqueDependencies, OpaqueKey, combined, computed};
+use crate::indices::{Bindings, Evaluator, Index, IndexSum, OpaqueDependencies, OpaqueKey, computed, scaled_sums};
 
 /// The maximum nesting depth of statement functions that are inlined.
 const DEPTH: usize = 16;
 
-impl Reader<'_, '_> {
+impl ReadCollector<'_, '_> {
     /// Collects the reads of a function reference and of its arguments. Returns `false` if the function's reads are
     /// unknown.
     #[expect(clippy::wildcard_enum_match_arm, reason = "of any other kind of symbol no reads are known")]
-    pub(super) fn call(&mut self, reference: &Reference, span: Span, alignments: &Alignments) -> bool {
+    pub(super) fn collect_call(&mut self, reference: &Reference, span: Span, alignments: &Alignments) -> bool {
         // An elemental function is referenced once for each element.
         if !alignments.are_scalar() && self.is_elemental(reference) {
             return false;
         }
         let context = self.evaluator.context;
         let [Part { name, lists, .. }] = reference.parts.as_slice() else {
-            return self.bound_call(reference, span, alignments);
+            return self.collect_bound_call(reference, span, alignments);
         };
         let [list] = lists.as_slice() else { return false };
         let Some(symbol) = context.resolved.symbol_at(context.statement, name.name) else { return false };
         match context.resolved.symbol(symbol).kind {
-            SymbolKind::StatementFunction { statement } => self.statement_function(statement, list, span),
-            SymbolKind::Function { .. } | SymbolKind::ExternalProcedure => match self.unit.functions.reads_of(symbol) {
-                Some(summary) if self.is_closed(&summary) && self.unit.may_inline() => {
-                    self.function(&summary, context.tree.names.text(name.name), list, span);
-                    true
+            SymbolKind::StatementFunction { statement } => self.collect_statement_function(statement, list, span),
+            SymbolKind::Function { .. } | SymbolKind::ExternalProcedure => {
+                match self.unit.functions.function_reads(symbol) {
+                    Some(summary) if self.is_expressible_in_caller(&summary) && self.unit.try_count_inlining() => {
+                        self.collect_from_summary(&summary, context.tree.names.text(name.name), list, span);
+                        true
+                    }
+                    _ => false,
                 }
-                _ => false,
-            },
+            }
             _ => false,
         }
     }
 
     /// Collects the reads of a reference to a type-bound procedure. An unknown procedure is assumed to read the object
     /// that it is invoked on.
-    fn bound_call(&mut self, reference: &Reference, span: Span, alignments: &Alignments) -> bool {
+    fn collect_bound_call(&mut self, reference: &Reference, span: Span, alignments: &Alignments) -> bool {
         let context = self.evaluator.context;
         let Some(bound) = context.resolved.binding_of(context.tree, context.statement, reference) else { return false };
         let Some(list) = reference.parts.last().and_then(|part| part.lists.first()) else { return false };
         let functions = self.unit.functions;
-        let summary = functions.procedures.location_of_bound(&bound).and_then(|location| functions.reads_at(location));
+        let summary =
+            functions.procedures.location_of_bound(&bound).and_then(|location| functions.function_reads_at(location));
         if alignments.are_scalar()
             && let Some(summary) = summary
-            && self.is_closed(&summary)
-            && let Some(list) = with_object(&bound, list, &summary.dummies, span)
-            && self.unit.may_inline()
+            && self.is_expressible_in_caller(&summary)
+            && let Some(list) = with_passed_object(&bound, list, &summary.dummies, span)
+            && self.unit.try_count_inlining()
         {
             let name = bound.procedure.map_or("", |(_, name)| name);
-            self.function(&summary, name, &list, span);
+            self.collect_from_summary(&summary, name, &list, span);
             return true;
         }
         // An elemental function is referenced once for each element.
         let interface = || context.resolved.interface_of_bound(&bound);
         let is_aligned = alignments.are_scalar() || interface().is_some_and(|interface| interface.is_elemental);
-        let argument_alignments = if is_aligned { alignments.clone() } else { Alignments::unclear() };
-        if *bound.passed != PassedObject::Nowhere {
-            self.argument(&object_argument(&bound.object, span).value, &argument_alignments);
+        let argument_alignments = if is_aligned { alignments.clone() } else { Alignments::unknown() };
+        if *bound.passed_object != PassedObject::NoPass {
+            self.collect_argument(&object_argument(&bound.object, span).value, &argument_alignments);
         }
-        self.passed(None, list, &argument_alignments);
-        self.note_nonlocal_reads(reference);
+        self.collect_unsummarised_call(None, list, &argument_alignments);
+        self.record_nonlocal_reads(reference);
         true
     }
 
     /// Collects the reads of a statement function (R1544), with its dummy arguments replaced by the actual ones.
-    fn statement_function(&mut self, statement: StatementId, list: &ArgumentList, span: Span) -> bool {
+    fn collect_statement_function(&mut self, statement: StatementId, list: &ArgumentList, span: Span) -> bool {
         let context = self.evaluator.context;
         let StatementKind::Assignment { target, value } = &context.tree.statements[statement].kind else {
             return false;
         };
         let Some(dummies) = target.parts.first().and_then(|part| part.lists.first()) else { return false };
-        if limits::reached!(DEPTH, self.depth >= DEPTH) || !self.unit.may_inline() {
+        if limits::reached!(DEPTH, self.inlining_depth >= DEPTH) || !self.unit.try_count_inlining() {
             return false;
         }
-        self.arguments(list, &Alignments::scalar());
+        self.collect_arguments(list, &Alignments::scalar());
         let inner = ExpressionContext { statement, ..context };
         let mut bindings = Bindings::new();
         for (dummy, actual) in dummies.items.iter().zip(&list.items) {
@@ -100,7 +103,7 @@ impl Reader<'_, '_> {
             let symbol = dummy.and_then(|dummy| context.resolved.symbol_at(statement, dummy.name.name));
             if let (Some(symbol), Some(actual)) = (symbol, actual.expression()) {
                 let values = computed(self.evaluator.evaluate(actual), false);
-                bindings.insert(canonical(context.resolved, symbol), values);
+                bindings.insert(canonical_symbol(context.resolved, symbol), values);
             }
         }
         let evaluator = Evaluator {
@@ -109,28 +112,39 @@ impl Reader<'_, '_> {
             position: self.evaluator.position,
             bindings: Some(&bindings),
         };
-        let mut reader =
-            Reader { unit: self.unit, evaluator, axes: Vec::new(), found: Vec::new(), depth: self.depth + 1 };
-        reader.expression(value, &Alignments::scalar());
-        let reads = reader.found;
-        self.take(reads, span);
+        let mut reader = ReadCollector {
+            unit: self.unit,
+            evaluator,
+            axes: Vec::new(),
+            reads: Vec::new(),
+            inlining_depth: self.inlining_depth + 1,
+        };
+        reader.collect_expression(value, &Alignments::scalar());
+        let reads = reader.reads;
+        self.add_callee_reads(reads, span);
         true
     }
 
     /// Adds the reads `reads` inside a function, and attributes them to the function reference at `span`.
-    fn take(&mut self, reads: Vec<ArrayReference>, span: Span) {
-        let before = self.found.len();
-        self.found.extend(reads);
-        self.rename(before, span);
+    fn add_callee_reads(&mut self, reads: Vec<ArrayReference>, span: Span) {
+        let before = self.reads.len();
+        self.reads.extend(reads);
+        self.attribute_reads(before, span);
     }
 
     /// Collects the reads of a function reference from the function's summary, translated to the actual arguments.
-    pub(super) fn function(&mut self, summary: &FunctionReads, name: &str, list: &ArgumentList, span: Span) {
+    pub(super) fn collect_from_summary(
+        &mut self,
+        summary: &FunctionReads,
+        name: &str,
+        list: &ArgumentList,
+        span: Span,
+    ) {
         let context = self.evaluator.context;
         let mut actuals: Vec<Option<&Expression>> = vec![None; summary.dummies.len()];
         for (position, item) in list.items.iter().enumerate() {
             let dummies = summary.dummies.iter().map(|dummy| dummy.name.as_str());
-            let dummy_position = item.dummy(position, dummies, &context.tree.names);
+            let dummy_position = item.dummy_index(position, dummies, &context.tree.names);
             // For an array, or a structure with arrays, the summary lists the reads.
             let is_array = dummy_position.is_some_and(|index| {
                 let is_array = summary.dummies.get(index).is_some_and(|dummy| !dummy.lower_bounds.is_empty());
@@ -140,7 +154,7 @@ impl Reader<'_, '_> {
                 *slot = item.expression();
             }
             if dummy_position.is_none_or(|index| summary.uses_dummy(index)) {
-                self.actual(item, is_array);
+                self.collect_actual(item, is_array);
             }
         }
         let scalars: Vec<Option<Vec<Index>>> =
@@ -148,7 +162,7 @@ impl Reader<'_, '_> {
         let mut reads = Vec::new();
         for read in &summary.reads {
             let values = |subscript: &FunctionSubscript| {
-                kind_of(subscript, &scalars).unwrap_or_else(|form| {
+                substitute_subscript(subscript, &scalars).unwrap_or_else(|form| {
                     // Every reference to the function reads the same elements.
                     let dependencies = OpaqueDependencies { runs_over: true, ..OpaqueDependencies::default() };
                     SubscriptKind::Index(vec![Index::opaque(
@@ -157,27 +171,31 @@ impl Reader<'_, '_> {
                     )])
                 })
             };
-            reads.extend(self.read_of(summary, read, &actuals, span, &values));
+            reads.extend(self.translate_read(summary, read, &actuals, span, &values));
         }
-        self.take(reads, span);
+        self.add_callee_reads(reads, span);
     }
 
     /// Returns whether a function's reads can be expressed in the calling unit. The function's non-local names must
     /// mean the same in the caller, and the caller must not change a non-local scalar that the function uses.
-    pub(super) fn is_closed(&self, summary: &FunctionReads) -> bool {
+    pub(super) fn is_expressible_in_caller(&self, summary: &FunctionReads) -> bool {
         let context = self.evaluator.context;
         let symbol_of = |name: &String| context.resolved.symbol_at(context.statement, context.tree.names.get(name)?);
         let is_visible = |read: &FunctionRead| match read.base {
             FunctionArray::Dummy(_) => true,
-            FunctionArray::Variable(symbol) => self.seen_as(symbol).is_some(),
+            FunctionArray::Variable(symbol) => self.caller_symbol(symbol).is_some(),
         };
         summary.reads.iter().all(is_visible)
-            && !summary.scalars.iter().filter_map(symbol_of).any(|symbol| self.values().changes_in_unit(symbol))
+            && !summary
+                .nonlocal_scalars
+                .iter()
+                .filter_map(symbol_of)
+                .any(|symbol| self.values().changes_in_unit(symbol))
     }
 
     /// Returns the caller's symbol for a non-local variable that a function in this file uses. Returns `None` unless
     /// the caller and the function see the variable under the same name.
-    fn seen_as(&self, symbol: SymbolId) -> Option<SymbolId> {
+    fn caller_symbol(&self, symbol: SymbolId) -> Option<SymbolId> {
         let context = self.evaluator.context;
         let variable = context.resolved.symbol(symbol);
         let caller_symbol = context.resolved.symbol_at(context.statement, variable.name)?;
@@ -197,17 +215,17 @@ impl Reader<'_, '_> {
 
     /// Collects the reads of an actual argument. If the argument is passed as an array, only the reads in its
     /// subscripts are collected.
-    fn actual(&mut self, item: &Argument, is_array: bool) {
+    fn collect_actual(&mut self, item: &Argument, is_array: bool) {
         let scalar = Alignments::scalar();
         let Some(expression) = item.expression() else { return };
         if !is_array {
-            self.expression(expression, &scalar);
+            self.collect_expression(expression, &scalar);
         } else if let ExpressionKind::Reference(reference) = &expression.kind
             && self.is_variable(reference)
         {
-            reference.parts.iter().flat_map(|part| &part.lists).for_each(|list| self.arguments(list, &scalar));
+            reference.parts.iter().flat_map(|part| &part.lists).for_each(|list| self.collect_arguments(list, &scalar));
         } else {
-            self.expression(expression, &Alignments::unclear());
+            self.collect_expression(expression, &Alignments::unknown());
         }
     }
 
@@ -218,7 +236,7 @@ impl Reader<'_, '_> {
     }
 
     /// Translates one read of a dummy argument into a read of the actual argument.
-    fn read_of(
+    fn translate_read(
         &self,
         summary: &FunctionReads,
         read: &FunctionRead,
@@ -240,7 +258,7 @@ impl Reader<'_, '_> {
             ordinal: 0,
             statement: context.statement,
             subscripts,
-            declared: true,
+            is_known_array: true,
             is_passed_to_unknown: false,
             is_factor: false,
         };
@@ -248,7 +266,7 @@ impl Reader<'_, '_> {
         let dummy = match &read.base {
             FunctionArray::Dummy(dummy) => *dummy,
             FunctionArray::Variable(symbol) => {
-                let symbol = self.seen_as(*symbol)?;
+                let symbol = self.caller_symbol(*symbol)?;
                 let name = context.tree.names.text(context.resolved.symbol(symbol).name);
                 let subscripts = (0..read.subscripts.len()).map(subscript_at).collect();
                 return Some(array(ArrayKey { symbol, components }, format!("{name}{after}"), subscripts));
@@ -260,11 +278,11 @@ impl Reader<'_, '_> {
             return None;
         }
         let symbol = context.resolved.symbol_at(context.statement, reference.parts.first()?.name.name)?;
-        let mut key = ArrayKey::new(canonical(context.resolved, symbol), &reference.parts);
+        let mut key = ArrayKey::new(canonical_symbol(context.resolved, symbol), &reference.parts);
         key.components.extend(components);
         let text = format!("{}{after}", spelling(context, &reference.parts));
         let dummy = summary.dummies.get(dummy)?;
-        let actual_subscripts = self.of_actual(reference, dummy, &read.subscripts, span, values);
+        let actual_subscripts = self.translate_subscripts(reference, dummy, &read.subscripts, span, values);
         let after_dummy = (dummy.lower_bounds.len()..read.subscripts.len()).map(subscript_at);
         let subscripts: Vec<Subscript> = actual_subscripts.into_iter().chain(after_dummy).collect();
         // A component of a structure that is not an array element is a scalar.
@@ -272,7 +290,7 @@ impl Reader<'_, '_> {
     }
 
     /// Translates the subscripts of a dummy argument into those of the actual argument.
-    fn of_actual(
+    fn translate_subscripts(
         &self,
         reference: &Reference,
         dummy: &FunctionDummy,
@@ -286,7 +304,7 @@ impl Reader<'_, '_> {
         let rank = dimensions.iter().filter(|dimension| dimension.is_section()).count();
         let bounds = &dummy.lower_bounds;
         // With another rank or layout, or with sequence association, the correspondence of elements is not modelled.
-        let has_same_layout = rank == bounds.len() && self.is_laid_out(reference, dummy);
+        let has_same_layout = rank == bounds.len() && self.has_matching_layout(reference, dummy);
         let mut sections = bounds.iter().zip(read.iter().map(Some).chain(std::iter::repeat(None)));
         let kinds = dimensions.into_iter().filter_map(|dimension| {
             let dummy_dimension = if dimension.is_section() { sections.next() } else { None };
@@ -299,7 +317,7 @@ impl Reader<'_, '_> {
                 (DimensionKind::Section(start, _), Some((bound, Some(subscript))))
                     if has_same_layout && start.stride.is_none() =>
                 {
-                    moved(values(subscript), *bound, &start, dummy.is_deferred)
+                    to_actual_subscript(values(subscript), *bound, &start, dummy.is_deferred)
                 }
                 (DimensionKind::Section(..), Some(_)) if has_same_layout => {
                     SubscriptKind::Other(Reason::StridedSection)
@@ -312,10 +330,10 @@ impl Reader<'_, '_> {
 
     /// Returns whether an actual argument has the leading extents that the dummy array declares, so that their
     /// subscripts correspond.
-    fn is_laid_out(&self, reference: &Reference, dummy: &FunctionDummy) -> bool {
+    fn has_matching_layout(&self, reference: &Reference, dummy: &FunctionDummy) -> bool {
         let Some(dummy_extents) = &dummy.leading_extents else { return true };
         let context = self.evaluator.context;
-        let shapes = context.resolved.shapes(context.tree, context.statement, reference);
+        let shapes = context.resolved.part_shapes(context.tree, context.statement, reference);
         let is_whole_array = reference.parts.iter().all(|part| part.lists.is_empty());
         let extents = shapes.into_iter().flatten().next_back().map(leading_extents);
         is_whole_array && dummy_extents.iter().all(Option::is_some) && extents.as_ref() == Some(dummy_extents)
@@ -324,15 +342,16 @@ impl Reader<'_, '_> {
 
 /// Substitutes the actual scalar arguments into a subscript from a function's summary. If the subscript does not depend
 /// on the arguments, returns its normal form as `Err`.
-fn kind_of<'s>(
+fn substitute_subscript<'s>(
     subscript: &'s FunctionSubscript,
     scalars: &[Option<Vec<Index>>],
 ) -> Result<SubscriptKind, &'s IndexSum> {
     match subscript {
         FunctionSubscript::Fixed(form) => Err(form),
-        FunctionSubscript::Unclear(reason) => Ok(SubscriptKind::Unaligned(*reason)),
+        FunctionSubscript::Undescribable(reason) => Ok(SubscriptKind::Unaligned(*reason)),
         FunctionSubscript::Values { values, are_all_read } => {
-            let indices: Option<Vec<Vec<Index>>> = values.iter().map(|value| bound(value, scalars)).collect();
+            let indices: Option<Vec<Vec<Index>>> =
+                values.iter().map(|value| substitute_index(value, scalars)).collect();
             Ok(match (indices, are_all_read) {
                 (None, _) => SubscriptKind::Other(Reason::NonNeighbourIndex),
                 (Some(indices), true) => SubscriptKind::Window(indices.into_iter().flatten().collect()),
@@ -343,29 +362,34 @@ fn kind_of<'s>(
 }
 
 /// Returns the possible values of an index from a function's summary, given the actual scalar arguments.
-fn bound(index: &FunctionIndex, scalars: &[Option<Vec<Index>>]) -> Option<Vec<Index>> {
+fn substitute_index(index: &FunctionIndex, scalars: &[Option<Vec<Index>>]) -> Option<Vec<Index>> {
     let mut sum = vec![Index::constant(index.form.constant_term())];
     for (&dummy, factor) in index.form.terms() {
         let actual = scalars.get(dummy)?.as_ref()?;
-        sum = combined(&sum, actual, factor)?;
+        sum = scaled_sums(&sum, actual, factor)?;
     }
-    Some(computed(sum, index.at_border))
+    Some(computed(sum, index.is_periodic_or_clamped))
 }
 
 /// Converts a subscript of a dummy array to the corresponding subscript of the actual argument. `lower` is the dummy
 /// array's lower bound, and `start` is the start of the section that is passed.
-fn moved(kind: SubscriptKind, lower: Option<i64>, start: &Start, is_deferred: bool) -> SubscriptKind {
+fn to_actual_subscript(
+    kind: SubscriptKind,
+    lower: Option<i64>,
+    start: &SectionStart,
+    is_deferred: bool,
+) -> SubscriptKind {
     let shift = match (lower, start.lower.as_deref()) {
         // An unknown lower bound of a whole dimension is assumed to be 1.
-        (Some(1), _) if start.is_whole && start.is_open => return kind,
+        (Some(1), _) if start.is_lower_omitted && start.has_unknown_lower_bound => return kind,
         // A pointer or allocatable keeps its bounds.
-        (None, _) if start.is_whole && is_deferred => return kind,
-        (Some(lower), Some([first])) => first.plus(&Index::constant(lower), -1),
+        (None, _) if start.is_lower_omitted && is_deferred => return kind,
+        (Some(lower), Some([first])) => first.plus_scaled(&Index::constant(lower), -1),
         _ => None,
     };
     let Some(shift) = shift else { return SubscriptKind::Unaligned(Reason::SymbolicOffset) };
     let shift_all =
-        |values: Vec<Index>| values.iter().map(|value| value.plus(&shift, 1)).collect::<Option<Vec<Index>>>();
+        |values: Vec<Index>| values.iter().map(|value| value.plus_scaled(&shift, 1)).collect::<Option<Vec<Index>>>();
     let shifted_kind = match kind {
         SubscriptKind::Index(values) => shift_all(values).map(SubscriptKind::Index),
         SubscriptKind::Window(values) => shift_all(values).map(SubscriptKind::Window),

@@ -7,7 +7,7 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use camfort_semantics::flow::{FlowPosition, VariableId, scalar_of};
+use camfort_semantics::flow::{FlowPosition, VariableId, scalar_variable};
 use camfort_semantics::names::{ExpressionContext, PartClass, ProcedureInterface, SymbolId, SymbolKind};
 use camfort_source::Span;
 use camfort_syntax::visit::{walk_references, walk_subexpressions};
@@ -15,8 +15,8 @@ use camfort_syntax::{Argument, ArgumentList, Expression, ExpressionKind, Intent,
 use thin_vec::ThinVec;
 
 use super::alignment::Alignments;
-use super::function::{FunctionReads, OutputArgument, SubroutineReads, object_argument, with_object};
-use super::reader::Reader;
+use super::function::{FunctionReads, OutputArgument, SubroutineReads, object_argument, with_passed_object};
+use super::reader::ReadCollector;
 use super::subscript::ArrayReference;
 use super::unit::UnitContext;
 use crate::indices::ValueContext;
@@ -26,7 +26,7 @@ use crate::indices::ValueContext;
 pub(super) struct CallReads {
     pub reads: Vec<ArrayReference>,
     /// The scalars that flow into the variable.
-    pub taken: BTreeSet<VariableId>,
+    pub input_scalars: BTreeSet<VariableId>,
 }
 
 /// Returns the variables that the functions in a statement assign through their arguments. An argument counts if its
@@ -44,12 +44,12 @@ pub(super) fn defined_by_functions(unit: &UnitContext<'_>, position: FlowPositio
             let Some(ExpressionKind::Reference(argument)) = item.expression().map(|expression| &expression.kind) else {
                 continue;
             };
-            let Some((symbol, _)) = scalar_of(tree, resolved, statement, argument) else { continue };
+            let Some((symbol, _)) = scalar_variable(tree, resolved, statement, argument) else { continue };
             let defines = match interface
-                .and_then(|interface| interface.dummy_for(item, index, &tree.names)?.properties.intent)
+                .and_then(|interface| interface.dummy_for(item, index, &tree.names)?.attributes.intent)
             {
                 Some(intent) => intent != Intent::In,
-                None => unit.has_no_source(symbol) && unit.functions.reads_of(function).is_none(),
+                None => unit.is_never_defined(symbol) && unit.functions.function_reads(function).is_none(),
             };
             symbols.extend(defines.then_some(symbol));
         }
@@ -78,17 +78,17 @@ pub(super) fn passed_reads(
     call: Option<&SubroutineCall<'_, '_>>,
 ) -> Vec<ArrayReference> {
     let ValueContext { tree, flow, .. } = unit.values;
-    let mut reader = Reader::new(unit, position);
+    let mut reader = ReadCollector::new(unit, position);
     if let Some(call) = call {
         call.read_arguments(&mut reader);
     } else {
         let arguments = function_references(unit, position).into_iter().flat_map(Reference::arguments);
-        arguments.for_each(|item| reader.argument(&item.value, &Alignments::unclear()));
+        arguments.for_each(|item| reader.collect_argument(&item.value, &Alignments::unknown()));
     }
     let callees = unit.functions.procedures.callees_at(flow.unit, position);
-    reader.nonlocal_arrays(callees, tree.statements[flow.statements[position]].span);
-    reader.found.iter_mut().for_each(|read| read.is_passed_to_unknown = true);
-    reader.found
+    reader.record_nonlocal_arrays(callees, tree.statements[flow.statements[position]].span);
+    reader.reads.iter_mut().for_each(|read| read.is_passed_to_unknown = true);
+    reader.reads
 }
 
 pub(super) struct SubroutineCall<'a, 't> {
@@ -106,7 +106,7 @@ pub(super) struct SubroutineCall<'a, 't> {
 
 impl<'a, 't> SubroutineCall<'a, 't> {
     /// Returns whether the statement at a position is a CALL.
-    pub(super) fn stands_at(unit: &UnitContext<'t>, position: FlowPosition) -> bool {
+    pub(super) fn is_at(unit: &UnitContext<'t>, position: FlowPosition) -> bool {
         Self::statement_at(unit, position).is_some()
     }
 
@@ -120,7 +120,7 @@ impl<'a, 't> SubroutineCall<'a, 't> {
     /// Returns the callee and the span of the CALL at a position, if there is one.
     fn statement_at(unit: &UnitContext<'t>, position: FlowPosition) -> Option<(&'t Reference, Span)> {
         let statement = &unit.values.tree.statements[unit.values.flow.statements[position]];
-        let kind = statement.kind.executed();
+        let kind = statement.kind.executed_statement();
         let (StatementKind::Call { procedure } | StatementKind::MacroStatement(procedure)) = kind else { return None };
         Some((procedure, statement.span))
     }
@@ -146,13 +146,16 @@ impl<'a, 't> SubroutineCall<'a, 't> {
             }
             // A summary may require reading another file, and for a structure it adds nothing to the interface.
             if call.interface.is_none() || call.is_scalar_argument(variable) {
-                call.summary = symbol.and_then(|symbol| functions.subroutine(symbol)).filter(|_| unit.may_inline());
+                call.summary =
+                    symbol.and_then(|symbol| functions.subroutine_reads(symbol)).filter(|_| unit.try_count_inlining());
             }
         } else if let Some(bound) = resolved.binding_of(tree, statement, procedure) {
-            let summary =
-                functions.procedures.location_of_bound(&bound).and_then(|location| functions.subroutine_at(location));
+            let summary = functions
+                .procedures
+                .location_of_bound(&bound)
+                .and_then(|location| functions.subroutine_reads_at(location));
             let dummies = summary.as_ref().map_or(&[][..], |summary| &summary.dummies);
-            match with_object(&bound, &call.list, dummies, span).filter(|_| unit.may_inline()) {
+            match with_passed_object(&bound, &call.list, dummies, span).filter(|_| unit.try_count_inlining()) {
                 Some(list) => (call.summary, call.list) = (summary, Cow::Owned(list)),
                 None => call.list.to_mut().items.insert(0, object_argument(&bound.object, span)),
             }
@@ -169,27 +172,27 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         let ExpressionContext { tree, resolved, statement } = self.unit.values.expression_context(self.position);
         self.list.items.iter().filter_map(Argument::expression).any(|argument| {
             let ExpressionKind::Reference(reference) = &argument.kind else { return false };
-            self.variable(argument) == Some(variable)
+            self.scalar_variable(argument) == Some(variable)
                 && resolved.type_of(tree, statement, reference).is_none_or(|type_| type_.derived().is_none())
         })
     }
 
     /// Returns the reads that flow into a variable that the call may define, or `None` if they are unknown.
-    pub(super) fn known(&self, variable: VariableId) -> Option<CallReads> {
+    pub(super) fn reads_flowing_into(&self, variable: VariableId) -> Option<CallReads> {
         let summary = self.summary.as_deref()?;
         let mut call_reads = CallReads::default();
         let mut is_argument = false;
         for (position, item) in self.list.items.iter().enumerate() {
-            if item.expression().and_then(|argument| self.variable(argument)) != Some(variable) {
+            if item.expression().and_then(|argument| self.scalar_variable(argument)) != Some(variable) {
                 continue;
             }
             is_argument = true;
-            let output = summary.given.get(self.dummy(summary, position, item)?)?;
+            let output = summary.outputs.get(self.dummy_index(summary, position, item)?)?;
             match output {
-                OutputArgument::Nothing => {}
+                OutputArgument::Unchanged => {}
                 OutputArgument::Value(reads) => {
-                    call_reads.reads.extend(self.reads(reads)?);
-                    call_reads.taken.extend(self.taken(summary, reads));
+                    call_reads.reads.extend(self.result_reads(reads)?);
+                    call_reads.input_scalars.extend(self.input_scalars(summary, reads));
                 }
                 OutputArgument::Unknown => return None,
             }
@@ -199,63 +202,63 @@ impl<'a, 't> SubroutineCall<'a, 't> {
     }
 
     /// Returns the index of the dummy argument that corresponds to the actual argument `item` at `position`.
-    fn dummy(&self, summary: &SubroutineReads, position: usize, item: &Argument) -> Option<usize> {
+    fn dummy_index(&self, summary: &SubroutineReads, position: usize, item: &Argument) -> Option<usize> {
         let names = summary.dummies.iter().map(|dummy| dummy.name.as_str());
-        item.dummy(position, names, &self.unit.values.tree.names)
+        item.dummy_index(position, names, &self.unit.values.tree.names)
     }
 
     /// Returns the scalar variable that an expression consists of, or `None` for any other expression.
-    fn variable(&self, expression: &Expression) -> Option<VariableId> {
+    fn scalar_variable(&self, expression: &Expression) -> Option<VariableId> {
         let ExpressionKind::Reference(reference) = &expression.kind else { return None };
         let values = &self.unit.values;
         let statement = values.flow.statements[self.position];
-        let (symbol, components) = scalar_of(values.tree, values.resolved, statement, reference)?;
+        let (symbol, components) = scalar_variable(values.tree, values.resolved, statement, reference)?;
         values.flow.effects.variables.get(symbol, components)
     }
 
     /// Returns the array reads on which one result of the callee depends, or `None` if an element or section is passed
     /// to a dummy array.
-    fn reads(&self, summary: &FunctionReads) -> Option<Vec<ArrayReference>> {
-        let mut reader = Reader::new(self.unit, self.position);
-        if !reader.is_closed(summary) {
+    fn result_reads(&self, summary: &FunctionReads) -> Option<Vec<ArrayReference>> {
+        let mut reader = ReadCollector::new(self.unit, self.position);
+        if !reader.is_expressible_in_caller(summary) {
             return None;
         }
-        reader.function(summary, self.name, &self.list, self.span);
+        reader.collect_from_summary(summary, self.name, &self.list, self.span);
         let arrays = self.list.items.iter().enumerate().filter_map(|(position, item)| {
             let names = summary.dummies.iter().map(|dummy| dummy.name.as_str());
-            let dummy = summary.dummies.get(item.dummy(position, names, &self.unit.values.tree.names)?)?;
+            let dummy = summary.dummies.get(item.dummy_index(position, names, &self.unit.values.tree.names)?)?;
             let reference = item.reference()?;
             let is_part = reference.parts.iter().any(|part| !part.lists.is_empty());
             let key = self.unit.values.expression_context(self.position).array_key(reference)?;
             (is_part && !dummy.lower_bounds.is_empty()).then_some(key)
         });
         for array in arrays.collect::<Vec<_>>() {
-            let array_reads = reader.found.iter_mut().filter(|read| read.array == array);
+            let array_reads = reader.reads.iter_mut().filter(|read| read.array == array);
             array_reads.for_each(|read| read.is_passed_to_unknown = true);
         }
-        Some(reader.found)
+        Some(reader.reads)
     }
 
     /// Returns the caller's scalar variables that occur in the actual arguments on which one result of the callee
     /// depends.
-    fn taken(&self, summary: &SubroutineReads, result: &FunctionReads) -> Vec<VariableId> {
+    fn input_scalars(&self, summary: &SubroutineReads, result: &FunctionReads) -> Vec<VariableId> {
         let mut variables = Vec::new();
         for (position, item) in self.list.items.iter().enumerate() {
-            let Some(dummy) = self.dummy(summary, position, item) else { continue };
+            let Some(dummy) = self.dummy_index(summary, position, item) else { continue };
             if result.uses_dummy(dummy)
                 && let Some(argument) = item.expression()
             {
-                walk_subexpressions(argument, &mut |inner| variables.extend(self.variable(inner)));
+                walk_subexpressions(argument, &mut |inner| variables.extend(self.scalar_variable(inner)));
             }
         }
         variables
     }
 
     /// Records in `reader` every array element that the callee may read through its arguments.
-    fn read_arguments(&self, reader: &mut Reader<'_, '_>) {
+    fn read_arguments(&self, reader: &mut ReadCollector<'_, '_>) {
         for (position, item) in self.list.items.iter().enumerate() {
             if self.intent(position, item) != Some(Intent::Out) {
-                reader.argument(&item.value, &Alignments::unclear());
+                reader.collect_argument(&item.value, &Alignments::unknown());
             }
         }
     }
@@ -264,8 +267,8 @@ impl<'a, 't> SubroutineCall<'a, 't> {
     fn intent(&self, position: usize, item: &Argument) -> Option<Intent> {
         let names = &self.unit.values.tree.names;
         if let Some(summary) = &self.summary {
-            return summary.dummies.get(self.dummy(summary, position, item)?)?.intent;
+            return summary.dummies.get(self.dummy_index(summary, position, item)?)?.intent;
         }
-        self.interface.as_ref()?.dummy_for(item, position, names)?.properties.intent
+        self.interface.as_ref()?.dummy_for(item, position, names)?.attributes.intent
     }
 }

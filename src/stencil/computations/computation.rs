@@ -46,13 +46,13 @@ pub struct ArrayAccess {
     pub read_once: bool,
     /// For each array dimension, the dimension of the assignment's left side (from 1) whose loop variable it uses by
     /// default.
-    pub usual: Vec<Option<usize>>,
+    pub default_dimensions: Vec<Option<usize>>,
     /// Whether the index of one dimension is unknown, so that only an upper bound can be inferred.
     pub is_partial: bool,
     /// The names of the constants that are used as fixed indices.
     pub constant_names: ConstantNames,
     /// The span of a subscript, such as `min(i+1, n)`, whose special value at the array boundary is ignored.
-    pub border: Option<Span>,
+    pub boundary_subscript: Option<Span>,
     /// The reads before they are made relative to the left side. The list is filled only if the caller requested
     /// specific statements, as `check` does.
     pub classified: Vec<ClassifiedRead>,
@@ -67,18 +67,18 @@ impl ArrayAccess {
         relation: RelativeReads,
         classified: Vec<ClassifiedRead>,
     ) -> Self {
-        let RelativeReads { kind, reads, read_once, usual: default_axes, constant_names } = relation;
-        let border = classified.iter().find_map(|read| read.border);
+        let RelativeReads { kind, reads, read_once, default_dimensions: default_axes, constant_names } = relation;
+        let border = classified.iter().find_map(|read| read.boundary_subscript);
         ArrayAccess {
             array,
             spelling,
             kind,
             reads,
             read_once,
-            usual: default_axes,
+            default_dimensions: default_axes,
             is_partial: false,
             constant_names,
-            border,
+            boundary_subscript: border,
             classified,
             inferred: None,
         }
@@ -100,7 +100,7 @@ impl ArrayAccess {
 
 /// An array whose reads no stencil specification can describe, with the reason and the location of the cause.
 #[derive(Clone, Debug)]
-pub struct Undescribed {
+pub struct UndescribedArray {
     /// The array.
     pub array: ArrayKey,
     /// The array's name as spelt in the first read.
@@ -121,21 +121,21 @@ pub struct Undescribed {
     pub partial: Option<Box<ArrayAccess>>,
 }
 
-impl Undescribed {
+impl UndescribedArray {
     pub(super) fn new(array: ArrayKey, spelling: String, reason: Reason, span: Span) -> Self {
         let (classified, partly_classified) = (Vec::new(), Box::default());
-        Undescribed { array, spelling, reason, span, classified, partly_classified, partial: None }
+        UndescribedArray { array, spelling, reason, span, classified, partly_classified, partial: None }
     }
 
     /// Returns the partial description of the reads, which is valid only as an upper bound (`atMost`).
-    pub fn at_most(&self) -> Option<&ArrayAccess> {
+    pub fn upper_bound(&self) -> Option<&ArrayAccess> {
         self.partial.as_deref()
     }
 
     /// Returns the reads with the subscripts that cannot be classified left unconstrained. Those subscripts must all be
     /// in one dimension, or else the list is empty.
-    pub fn open_reads(&self) -> &[ClassifiedRead] {
-        self.at_most().map_or(&self.partly_classified, |access| &access.classified)
+    pub fn partial_reads(&self) -> &[ClassifiedRead] {
+        self.upper_bound().map_or(&self.partly_classified, |access| &access.classified)
     }
 }
 
@@ -157,7 +157,7 @@ pub struct Computation {
     /// unless the caller asked for specific statements, as `check` does.
     pub loops: Vec<(SymbolId, RangeInclusive<StatementId>)>,
     /// The arrays, in the order of their first reads.
-    pub arrays: Vec<Result<ArrayAccess, Undescribed>>,
+    pub arrays: Vec<Result<ArrayAccess, UndescribedArray>>,
     /// The positions in `arrays` of the arrays that only supply origins, as `list` does in `i = list(p)`.
     pub index_lists: Vec<usize>,
     /// The possible interpretations of the arrays that have a subscript without a DO variable, by their positions in

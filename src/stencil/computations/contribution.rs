@@ -40,11 +40,11 @@ pub(super) struct Root {
     /// the work limit for the unit was reached.
     pub is_incomplete: bool,
     /// Number of other assignments whose values flow to this assignment.
-    pub flowing: usize,
+    pub contributing_assignments: usize,
     /// Whether a call with unknown reads flows to the root.
     pub has_unknown_call: bool,
     /// The variables whose values on entry to the procedure may flow to the root. Procedure summaries use this list.
-    pub entered: Vec<VariableId>,
+    pub entry_variables: Vec<VariableId>,
 }
 
 impl Root {
@@ -57,9 +57,9 @@ impl Root {
             contributions: Vec::new(),
             unparsed: Vec::new(),
             is_incomplete: false,
-            flowing: 0,
+            contributing_assignments: 0,
             has_unknown_call: false,
-            entered: Vec::new(),
+            entry_variables: Vec::new(),
         }
     }
 }

@@ -9,7 +9,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use camfort_math::region::{DecodedIndex, SOME_FIXED};
+use camfort_math::region::{DecodedIndex, UNKNOWN_FIXED};
 use camfort_semantics::flow::{BlockId, FlowPosition, LoopId};
 use camfort_semantics::names::{ExpressionContext, SymbolId};
 use camfort_semantics::values::ArrayKey;
@@ -59,14 +59,14 @@ pub struct AbsoluteIndex {
     /// The index expression in normal form.
     pub form: IndexSum,
     /// The index encoded as an integer, or `None` if the subscript covers several indices, as a section does.
-    pub place: Option<i64>,
+    pub encoded: Option<i64>,
 }
 
 impl AbsoluteIndex {
     /// Returns the absolute index with a constant value.
     pub fn constant(value: i64) -> Self {
         let form = IndexSum::constant(value);
-        AbsoluteIndex { place: Some(fixed_place(&form, None)), form }
+        AbsoluteIndex { encoded: Some(encode_fixed_index(&form, None)), form }
     }
 }
 
@@ -85,7 +85,7 @@ pub struct LeftSide {
     /// The reference as written, or `None` if the left side is a scalar.
     pub written: Option<WrittenReference>,
     /// Whether the left side has no subscripts and no known declaration, so that it may be an array or a scalar.
-    pub is_doubtful: bool,
+    pub may_be_array: bool,
     /// The reason why no array of the computation can be described, with its location.
     pub problem: Option<(Reason, Span)>,
 }
@@ -119,16 +119,16 @@ pub struct ClassifiedRead {
     /// The statement that contains the read: the root assignment, or a statement whose value flows to the root.
     pub statement: StatementId,
     /// Whether every subscript is written directly, as in `i+1`, and not computed by another statement.
-    pub is_plain: bool,
+    pub is_direct: bool,
     /// Whether the array is a factor of a matrix product.
     pub is_factor: bool,
     /// The span of a subscript, such as `min(i+1, n)`, whose special value at the array boundary is ignored.
-    pub border: Option<Span>,
+    pub boundary_subscript: Option<Span>,
 }
 
 impl ClassifiedRead {
     /// Returns the subscript in a dimension (from 0) as a base plus a constant, if it has no DO variable.
-    pub fn based(&self, dimension: usize) -> Option<&BasedIndex> {
+    pub fn based_index(&self, dimension: usize) -> Option<&BasedIndex> {
         self.subscripts.get(dimension)?.based.as_ref()
     }
 }
@@ -191,10 +191,10 @@ const READS: usize = 4096;
 
 /// One possible value of a subscript: its coordinate (`None` for a boundary value), and the basic block that assigns
 /// the value.
-type Possible = (Option<Coordinate>, Option<BlockId>);
+type PossibleValue = (Option<Coordinate>, Option<BlockId>);
 
 /// The combinations of subscript values that occur together. There is usually one short combination.
-type Combinations = SmallVec<[SmallVec<[Possible; 3]>; 1]>;
+type Combinations = SmallVec<[SmallVec<[PossibleValue; 3]>; 1]>;
 
 /// Classifies the reads of one array that flow to a root. Fails at the first subscript that is neither a neighbourhood
 /// index nor absolute.
@@ -205,7 +205,7 @@ pub(super) fn classify(
 ) -> Result<Vec<ClassifiedRead>, (Reason, Span)> {
     let mut reads = Vec::with_capacity(contributions.len());
     for contribution in contributions {
-        classify_one(values, root, contribution, &mut reads)?;
+        classify_reference(values, root, contribution, &mut reads)?;
     }
     Ok(reads)
 }
@@ -224,23 +224,23 @@ pub(super) fn classify_partly(
             open.insert(dimension);
             Some(any_index(&contribution.read.subscripts[dimension]))
         };
-        classify_with(values, root, contribution, &mut reads, &mut leave_open).ok()?;
+        classify_with_fallback(values, root, contribution, &mut reads, &mut leave_open).ok()?;
     }
     (open.len() == 1).then_some(reads)
 }
 
 /// Classifies the reads of one reference, and appends them to the list.
-pub(super) fn classify_one(
+pub(super) fn classify_reference(
     values: &ValueContext<'_>,
     root: FlowPosition,
     contribution: &Contribution,
     reads: &mut Vec<ClassifiedRead>,
 ) -> Result<(), (Reason, Span)> {
-    classify_with(values, root, contribution, reads, &mut |_| None)
+    classify_with_fallback(values, root, contribution, reads, &mut |_| None)
 }
 
-/// Like [`classify_one`], but `fallback` may supply the index of a dimension whose subscript cannot be classified.
-pub(super) fn classify_with(
+/// Like [`classify_reference`], but `fallback` may supply the index of a dimension whose subscript cannot be classified.
+pub(super) fn classify_with_fallback(
     values: &ValueContext<'_>,
     root: FlowPosition,
     contribution: &Contribution,
@@ -251,19 +251,19 @@ pub(super) fn classify_with(
     let mut is_direct = read.ordinal == 0;
     let mut border = None;
     let mut combinations: Combinations = smallvec![SmallVec::new()];
-    let mut before: SmallVec<[Subscripted; 3]> = SmallVec::new();
+    let mut before: SmallVec<[SubscriptValues; 3]> = SmallVec::new();
     for (dimension, subscript) in read.subscripts.iter().enumerate() {
         let blame = |reason| (reason, subscript.span);
-        let possible = coordinates(values, root, contribution.position, &contribution.distance, subscript);
+        let possible = classify_subscript(values, root, contribution.position, &contribution.distance, subscript);
         let possible = match possible {
             Err(reason) if reason != Reason::ProcedureInFlow => {
-                Subscripted::one(Coordinate::Absolute(fallback(dimension).ok_or(blame(reason))?))
+                SubscriptValues::single(Coordinate::Absolute(fallback(dimension).ok_or(blame(reason))?))
             }
             possible => possible.map_err(blame)?,
         };
-        is_direct &= possible.is_plain;
-        border = border.or(possible.leaves_out.then_some(subscript.span));
-        together(&mut combinations, &before, &possible).ok_or(blame(Reason::LoopVaryingIndex))?;
+        is_direct &= possible.is_direct;
+        border = border.or(possible.has_boundary_value.then_some(subscript.span));
+        extend_combinations(&mut combinations, &before, &possible).ok_or(blame(Reason::LoopVaryingIndex))?;
         before.push(possible);
     }
     let subscripts: Vec<WrittenSubscript> = read.subscripts.iter().map(WrittenSubscript::new).collect();
@@ -288,9 +288,9 @@ pub(super) fn classify_with(
             span: read.span,
             ordinal: read.ordinal,
             statement: read.statement,
-            is_plain: is_direct,
+            is_direct,
             is_factor: read.is_factor,
-            border,
+            boundary_subscript: border,
         });
     }
     Ok(())
@@ -306,30 +306,34 @@ fn any_index(subscript: &Subscript) -> AbsoluteIndex {
         | SubscriptKind::Unaligned(_) => None,
     };
     let span_atom = || IndexSum::atom(IndexAtom::Opaque(OpaqueKey::Unclassified(subscript.span).into()));
-    AbsoluteIndex { form: form.unwrap_or_else(span_atom), place: None }
+    AbsoluteIndex { form: form.unwrap_or_else(span_atom), encoded: None }
 }
 
 /// Extends the combinations of subscript values by one dimension. Values that are assigned in the same basic block stay
 /// paired. Returns `None` if several dimensions have several values and their pairing is unknown.
-fn together(combinations: &mut Combinations, before: &[Subscripted], possible: &Subscripted) -> Option<()> {
-    if let [(coordinate, origin)] = possible.all.as_slice() {
+fn extend_combinations(
+    combinations: &mut Combinations,
+    before: &[SubscriptValues],
+    possible: &SubscriptValues,
+) -> Option<()> {
+    if let [(coordinate, origin)] = possible.values.as_slice() {
         // A single value is combined with all values of the other subscripts.
         combinations.iter_mut().for_each(|combination| combination.push((coordinate.clone(), *origin)));
         return Some(());
     }
-    let origins = |subscript: &Subscripted| subscript.all.iter().map(|&(_, origin)| origin).collect::<Vec<_>>();
+    let origins = |subscript: &SubscriptValues| subscript.values.iter().map(|&(_, origin)| origin).collect::<Vec<_>>();
     let mut is_paired = Vec::with_capacity(before.len());
     for earlier_subscript in before {
         is_paired.push(match are_paired(&origins(earlier_subscript), &origins(possible)) {
             _ if earlier_subscript.are_all_read || possible.are_all_read => false,
             Some(is_paired) => is_paired,
             // One of them has a single interior value, which occurs with each value of the other.
-            None if earlier_subscript.kept() <= 1 || possible.kept() <= 1 => false,
+            None if earlier_subscript.interior_count() <= 1 || possible.interior_count() <= 1 => false,
             None => return None,
         });
     }
     for combination in std::mem::take(combinations) {
-        for (coordinate, origin) in &possible.all {
+        for (coordinate, origin) in &possible.values {
             if is_paired
                 .iter()
                 .zip(&combination)
@@ -353,7 +357,7 @@ pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
         subscripts: Vec::new(),
         array: None,
         written: None,
-        is_doubtful: false,
+        may_be_array: false,
         problem: None,
     };
     let Some((target, _)) = unit.values.assignment(position) else { return left };
@@ -361,9 +365,9 @@ pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
     let span = tree.statements[statement].span;
     // An implicitly typed name is assumed to be a scalar, which it nearly always is.
     let is_implicit = || target.parts.len() == 1 && resolved.type_of(tree, statement, target).is_some();
-    left.is_doubtful = !unit.values.paper
+    left.may_be_array = !unit.values.paper_mode
         && references.is_empty()
-        && resolved.doubt(tree, statement, target).is_some()
+        && resolved.unknown_reason(tree, statement, target).is_some()
         && !is_implicit();
     if let [reference] = references.as_slice() {
         left.array = Some(reference.array.clone());
@@ -378,8 +382,8 @@ pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
             SubscriptKind::Index(_)
             | SubscriptKind::Window(_)
             | SubscriptKind::Other(_)
-            | SubscriptKind::Unaligned(_) => coordinates(&unit.values, position, position, &[], subscript)
-                .map(|possible| possible.all.into_iter().filter_map(|(coordinate, _)| coordinate).collect()),
+            | SubscriptKind::Unaligned(_) => classify_subscript(&unit.values, position, position, &[], subscript)
+                .map(|possible| possible.values.into_iter().filter_map(|(coordinate, _)| coordinate).collect()),
         };
         left.subscripts.push(match possible_coordinates.as_deref() {
             Ok([Coordinate::Relative(axis, _), ..]) => Some(*axis),
@@ -393,8 +397,8 @@ pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
                 left.problem = Some((Reason::SeveralOffsetsOnLeft, subscript.span));
             }
         }
-        if possible_coordinates.is_err() && unit.values.paper {
-            if moves_with_loop(&unit.values, position, subscript) {
+        if possible_coordinates.is_err() && unit.values.paper_mode {
+            if varies_with_loop(&unit.values, position, subscript) {
                 left.kind = ComputationKind::Stencil;
             }
             left.problem = Some((Reason::LeftSideNotNeighbour, subscript.span));
@@ -413,10 +417,10 @@ fn written_span(tree: &Tree, statement: Span, reference: &ArrayReference, target
 }
 
 /// Whether an induction variable of the loops around a position occurs in a subscript, in whatever form.
-fn moves_with_loop(values: &ValueContext<'_>, position: FlowPosition, subscript: &Subscript) -> bool {
+fn varies_with_loop(values: &ValueContext<'_>, position: FlowPosition, subscript: &Subscript) -> bool {
     match &subscript.kind {
         SubscriptKind::Index(indices) => {
-            indices.iter().flat_map(Index::variables).any(|symbol| values.is_counted(position, symbol))
+            indices.iter().flat_map(Index::variables).any(|symbol| values.is_loop_counter(position, symbol))
         }
         SubscriptKind::Window(_)
         | SubscriptKind::Aligned { .. }
@@ -426,75 +430,80 @@ fn moves_with_loop(values: &ValueContext<'_>, position: FlowPosition, subscript:
 }
 
 /// The possible values of a subscript.
-pub(super) struct Subscripted {
-    all: SmallVec<[Possible; 1]>,
+pub(super) struct SubscriptValues {
+    values: SmallVec<[PossibleValue; 1]>,
     /// Whether all the values are read, as in a short section, as opposed to just one of them.
     are_all_read: bool,
     /// Whether the subscript is written directly, as in `i+1`, and not computed by another statement.
-    is_plain: bool,
+    is_direct: bool,
     /// Whether the subscript has a special value at the array boundary, which is ignored.
-    leaves_out: bool,
+    has_boundary_value: bool,
 }
 
-impl Subscripted {
+impl SubscriptValues {
     /// Returns the number of possible values, not counting the special values at the array boundary.
-    fn kept(&self) -> usize {
-        self.all.iter().filter(|(coordinate, _)| coordinate.is_some()).count()
+    fn interior_count(&self) -> usize {
+        self.values.iter().filter(|(coordinate, _)| coordinate.is_some()).count()
     }
 
     /// Returns the first possible value that is not a special value at the array boundary.
-    pub(super) fn first(&self) -> Option<&Coordinate> {
-        self.all.iter().find_map(|(coordinate, _)| coordinate.as_ref())
+    pub(super) fn first_interior(&self) -> Option<&Coordinate> {
+        self.values.iter().find_map(|(coordinate, _)| coordinate.as_ref())
     }
 
-    fn one(coordinate: Coordinate) -> Self {
-        Subscripted {
-            all: smallvec![(Some(coordinate), None)],
+    fn single(coordinate: Coordinate) -> Self {
+        SubscriptValues {
+            values: smallvec![(Some(coordinate), None)],
             are_all_read: false,
-            is_plain: false,
-            leaves_out: false,
+            is_direct: false,
+            has_boundary_value: false,
         }
     }
 }
 
 /// Classifies one subscript of a read as an offset or an absolute index. For a subscript on the left side, pass the
 /// root's position as the position of the read.
-pub(super) fn coordinates(
+pub(super) fn classify_subscript(
     values: &ValueContext<'_>,
     root: FlowPosition,
     read: FlowPosition,
     distance: &[(LoopId, Option<i64>)],
     subscript: &Subscript,
-) -> Result<Subscripted, Reason> {
+) -> Result<SubscriptValues, Reason> {
     let name = subscript.constant_name.as_deref();
-    let classify_value = |value: &Index| coordinate(values, root, read, distance, value, name);
+    let classify_value = |value: &Index| classify_index(values, root, read, distance, value, name);
     match &subscript.kind {
-        SubscriptKind::Index(values) => one_of(values, classify_value),
+        SubscriptKind::Index(values) => classify_alternatives(values, classify_value),
         SubscriptKind::Window(values) => {
             let classify_element = |value: &Index| Ok((Some(classify_value(value)?), None));
             let alternatives = values.iter().map(classify_element).collect::<Result<_, Reason>>()?;
-            Ok(Subscripted { all: alternatives, are_all_read: true, is_plain: false, leaves_out: false })
+            Ok(SubscriptValues {
+                values: alternatives,
+                are_all_read: true,
+                is_direct: false,
+                has_boundary_value: false,
+            })
         }
         SubscriptKind::Aligned { axis, offset } => {
-            Ok(Subscripted::one(Coordinate::Relative(Axis::Section(*axis), (*offset)?)))
+            Ok(SubscriptValues::single(Coordinate::Relative(Axis::Section(*axis), (*offset)?)))
         }
         SubscriptKind::Other(reason) | SubscriptKind::Unaligned(reason) => Err(*reason),
     }
 }
 
 /// Classifies a subscript that has several possible values, using `classify_value` to classify each value.
-fn one_of(
+fn classify_alternatives(
     values: &[Index],
     classify_value: impl Fn(&Index) -> Result<Coordinate, Reason>,
-) -> Result<Subscripted, Reason> {
+) -> Result<SubscriptValues, Reason> {
     let is_direct = matches!(values, [value] if !value.derivation.is_computed);
     if let [value] = values {
         let alternatives = smallvec![(Some(classify_value(value)?), value.derivation.origin)];
-        return Ok(Subscripted {
-            all: alternatives,
+        return Ok(SubscriptValues {
+            values: alternatives,
             are_all_read: false,
-            is_plain: is_direct,
-            leaves_out: value.derivation.at_border,
+            is_direct,
+            has_boundary_value: value.derivation.at_border,
         });
     }
     let results: Vec<(Result<Coordinate, Reason>, &Index)> =
@@ -520,11 +529,11 @@ fn one_of(
             result => alternatives.push((Some(result?), value.derivation.origin)),
         }
     }
-    Ok(Subscripted { all: alternatives, are_all_read: false, is_plain: is_direct, leaves_out })
+    Ok(SubscriptValues { values: alternatives, are_all_read: false, is_direct, has_boundary_value: leaves_out })
 }
 
 /// Classifies one possible value of a subscript as an offset or an absolute index.
-fn coordinate(
+fn classify_index(
     values: &ValueContext<'_>,
     root: FlowPosition,
     read: FlowPosition,
@@ -538,7 +547,7 @@ fn coordinate(
         .induction_variables(common)
         .filter(|(_, variable)| index.variables().any(|symbol| symbol == variable.symbol));
     let Some((id, variable)) = relative.next() else {
-        return absolute(values, read, common, index, constant_name);
+        return classify_absolute(values, read, common, index, constant_name);
     };
     if relative.next().is_some() {
         return Err(if index.inside.indirect { Reason::IndirectIndex } else { Reason::NonNeighbourIndex });
@@ -558,7 +567,7 @@ fn coordinate(
         Some((_, Some(iterations))) => *iterations,
         Some((_, None)) => return Err(Reason::LoopVaryingIndex),
     };
-    let shift = variable.advance(earlier).ok_or(Reason::LoopVaryingIndex)?;
+    let shift = variable.change_over(earlier).ok_or(Reason::LoopVaryingIndex)?;
     let offset = index.form.constant_term().checked_sub(shift).ok_or(Reason::NonNeighbourIndex)?;
     Ok(Coordinate::Relative(Axis::Variable(variable.symbol), offset))
 }
@@ -566,7 +575,7 @@ fn coordinate(
 /// Classifies an index that has no induction variable of the loops around both the read and the root. The index is
 /// absolute if it is invariant in those loops. The counter of an inner loop around only the read also counts as
 /// absolute.
-fn absolute(
+fn classify_absolute(
     values: &ValueContext<'_>,
     read: FlowPosition,
     common: Option<LoopId>,
@@ -577,15 +586,15 @@ fn absolute(
     if index.inside.calls {
         return Err(Reason::IndirectIndex);
     }
-    let code = (!index.inside.runs_over).then(|| fixed_place(&index.form, constant_name));
-    let coordinate = Ok(Coordinate::Absolute(AbsoluteIndex { form: index.form.clone(), place: code }));
-    if values.paper && !index.inside.indirect {
+    let code = (!index.inside.runs_over).then(|| encode_fixed_index(&index.form, constant_name));
+    let coordinate = Ok(Coordinate::Absolute(AbsoluteIndex { form: index.form.clone(), encoded: code }));
+    if values.paper_mode && !index.inside.indirect {
         return coordinate;
     }
-    let Some(outermost) = flow.loops.chain(common).last() else { return coordinate };
-    let mut symbols = index.variables().filter(|&symbol| !values.is_counted(read, symbol));
-    if symbols.any(|symbol| values.may_change(outermost, symbol))
-        || index.inside.arrays.iter().any(|&symbol| values.may_change(outermost, symbol))
+    let Some(outermost) = flow.loops.self_and_ancestors(common).last() else { return coordinate };
+    let mut symbols = index.variables().filter(|&symbol| !values.is_loop_counter(read, symbol));
+    if symbols.any(|symbol| values.may_change_in_loop(outermost, symbol))
+        || index.inside.arrays.iter().any(|&symbol| values.may_change_in_loop(outermost, symbol))
     {
         return Err(Reason::LoopVaryingIndex);
     }
@@ -594,11 +603,11 @@ fn absolute(
 
 /// Encodes a fixed index as an integer. The encoding uses the index's value if that is known, or else the name of the
 /// constant. Any other index is encoded as the unknown fixed index.
-pub(super) fn fixed_place(form: &IndexSum, constant_name: Option<&str>) -> i64 {
+pub(super) fn encode_fixed_index(form: &IndexSum, constant_name: Option<&str>) -> i64 {
     let index = match (form.as_constant(), constant_name) {
         (Some(value), _) => DecodedIndex::Fixed(value),
         (None, Some(name)) => DecodedIndex::named(name),
-        (None, None) => DecodedIndex::SomeFixed,
+        (None, None) => DecodedIndex::UnknownFixed,
     };
-    index.code().unwrap_or(SOME_FIXED)
+    index.encode().unwrap_or(UNKNOWN_FIXED)
 }

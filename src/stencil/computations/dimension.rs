@@ -7,13 +7,13 @@ use crate::indices::Index;
 
 /// The first index and the stride of an array section.
 #[derive(Clone, Debug)]
-pub(super) struct Start {
+pub(super) struct SectionStart {
     /// The first index, or `None` if it is unknown. It may be a symbol for the lower bound of the dimension.
     pub lower: Option<Vec<Index>>,
     /// Whether no lower bound is written.
-    pub is_whole: bool,
+    pub is_lower_omitted: bool,
     /// Whether the lower bound of the dimension is unknown, and so may or may not be 1.
-    pub is_open: bool,
+    pub has_unknown_lower_bound: bool,
     /// The stride, if it is not 1.
     pub stride: Option<Vec<Index>>,
 }
@@ -30,7 +30,7 @@ pub(super) struct ReferenceDimension<'e> {
 #[derive(Debug)]
 pub(super) enum DimensionKind<'e> {
     /// A section, with its syntax. The syntax is `None` for a dimension of a whole array.
-    Section(Start, Option<&'e Section>),
+    Section(SectionStart, Option<&'e Section>),
     /// A vector subscript (R923): an array of indices.
     Vector(&'e Expression),
     Index(&'e Expression),

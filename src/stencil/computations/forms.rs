@@ -10,7 +10,7 @@ use camfort_source::Span;
 use super::Computation;
 use super::Reason;
 use super::contribution::{Contribution, Root};
-use super::coordinate::{Axis, Coordinate, classify_one, coordinates};
+use super::coordinate::{Axis, Coordinate, classify_reference, classify_subscript};
 use super::relative;
 use super::subscript::{ArrayReference, Subscript, SubscriptKind};
 use super::unit::UnitContext;
@@ -31,7 +31,7 @@ pub enum IndexForm {
 
 /// An array read, with the form (such as `i + c`) of each subscript.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct FormedRead {
+pub struct SurveyRead {
     /// One form per dimension. If some index is neither a neighbourhood index nor absolute, each index with several
     /// values is represented by its first value.
     pub indices: Vec<IndexForm>,
@@ -43,38 +43,38 @@ pub struct FormedRead {
 
 /// An array computation, with the form (such as `i + c`) of every subscript on both sides.
 #[derive(Clone, Debug)]
-pub struct FormedComputation {
+pub struct SurveyComputation {
     /// The description of the computation. Its assignment is either a computation root, or reads arrays only at
     /// absolute indices and is in a loop or assigns a whole array.
     pub computation: Computation,
     /// The forms of the indices on the left side, or `None` if the left side is a scalar.
     pub left: Option<Vec<IndexForm>>,
     /// The reads of each array, in the order of the arrays.
-    pub reads: Vec<Vec<FormedRead>>,
+    pub reads: Vec<Vec<SurveyRead>>,
     /// Number of other assignments whose values flow to this assignment.
-    pub flowing: usize,
+    pub contributing_assignments: usize,
 }
 
 /// Describes the computation of a root assignment, and determines the form of each of its subscripts.
-pub(super) fn describe(unit: &UnitContext<'_>, root: &Root) -> FormedComputation {
-    let by_array = relative::by_array(root);
+pub(super) fn survey_computation(unit: &UnitContext<'_>, root: &Root) -> SurveyComputation {
+    let by_array = relative::group_by_array(root);
     let reads = by_array.iter().map(|(_, contributions)| {
-        contributions.iter().flat_map(|contribution| formed_reads(&unit.values, root.position, contribution)).collect()
+        contributions.iter().flat_map(|contribution| survey_reads(&unit.values, root.position, contribution)).collect()
     });
-    FormedComputation {
+    SurveyComputation {
         left: left_forms(unit, root),
         reads: reads.collect(),
-        flowing: root.flowing,
+        contributing_assignments: root.contributing_assignments,
         computation: relative::relativise(unit, root, &by_array),
     }
 }
 
 /// Returns the reads of one reference: several if an index has several values.
-fn formed_reads(values: &ValueContext<'_>, root: FlowPosition, contribution: &Contribution) -> Vec<FormedRead> {
+fn survey_reads(values: &ValueContext<'_>, root: FlowPosition, contribution: &Contribution) -> Vec<SurveyRead> {
     let read: &ArrayReference = &contribution.read;
-    let formed = |indices| FormedRead { indices, span: read.span, ordinal: read.ordinal };
+    let formed = |indices| SurveyRead { indices, span: read.span, ordinal: read.ordinal };
     let mut classified = Vec::new();
-    let Err((reason, blamed_span)) = classify_one(values, root, contribution, &mut classified) else {
+    let Err((reason, blamed_span)) = classify_reference(values, root, contribution, &mut classified) else {
         let form_of = |coordinate| match coordinate {
             Coordinate::Relative(axis, offset) => IndexForm::Neighbour(axis, offset),
             Coordinate::Absolute(index) => IndexForm::Absolute(index.form),
@@ -85,7 +85,8 @@ fn formed_reads(values: &ValueContext<'_>, root: FlowPosition, contribution: &Co
             .collect();
     };
     let path = FlowPath { root, read: contribution.position, distance: Distance::from_slice(&contribution.distance) };
-    let mut indices: Vec<IndexForm> = read.subscripts.iter().map(|subscript| form(values, &path, subscript)).collect();
+    let mut indices: Vec<IndexForm> =
+        read.subscripts.iter().map(|subscript| subscript_form(values, &path, subscript)).collect();
     let is_special = |form: &IndexForm| matches!(form, IndexForm::Affine(..) | IndexForm::Other(_));
     if !indices.iter().any(is_special) {
         // Each index is valid, but the pairing of their values is unknown.
@@ -105,7 +106,7 @@ fn left_forms(unit: &UnitContext<'_>, root: &Root) -> Option<Vec<IndexForm>> {
         // The sections of the left side define the axes.
         SubscriptKind::Aligned { axis, .. } => IndexForm::Neighbour(Axis::Section(*axis), 0),
         SubscriptKind::Index(_) | SubscriptKind::Window(_) | SubscriptKind::Other(_) | SubscriptKind::Unaligned(_) => {
-            form(&unit.values, &path, subscript)
+            subscript_form(&unit.values, &path, subscript)
         }
     };
     let forms = references.iter().flat_map(|reference| &reference.subscripts).map(form_of);
@@ -120,20 +121,20 @@ struct FlowPath {
 }
 
 /// Returns the form of one subscript, using its first value if it has several.
-fn form(values: &ValueContext<'_>, path: &FlowPath, subscript: &Subscript) -> IndexForm {
-    let reason = match coordinates(values, path.root, path.read, &path.distance, subscript) {
-        Ok(possible) => match possible.first() {
+fn subscript_form(values: &ValueContext<'_>, path: &FlowPath, subscript: &Subscript) -> IndexForm {
+    let reason = match classify_subscript(values, path.root, path.read, &path.distance, subscript) {
+        Ok(possible) => match possible.first_interior() {
             Some(Coordinate::Relative(axis, offset)) => return IndexForm::Neighbour(*axis, *offset),
             Some(Coordinate::Absolute(index)) => return IndexForm::Absolute(index.form.clone()),
             None => Reason::NonNeighbourIndex,
         },
         Err(reason) => reason,
     };
-    affine(values, path, subscript).unwrap_or(IndexForm::Other(reason))
+    affine_form(values, path, subscript).unwrap_or(IndexForm::Other(reason))
 }
 
 /// Returns the form of a subscript that is `f * i + c`.
-fn affine(values: &ValueContext<'_>, path: &FlowPath, subscript: &Subscript) -> Option<IndexForm> {
+fn affine_form(values: &ValueContext<'_>, path: &FlowPath, subscript: &Subscript) -> Option<IndexForm> {
     let SubscriptKind::Index(indices) = &subscript.kind else { return None };
     let [index] = indices.as_slice() else { return None };
     let (IndexAtom::Variable(symbol), factor) = index.form.single_term()? else { return None };
@@ -143,7 +144,7 @@ fn affine(values: &ValueContext<'_>, path: &FlowPath, subscript: &Subscript) -> 
         None => 0,
         Some(&(_, iterations)) => iterations?,
     };
-    let shift = variable.advance(earlier)?.checked_mul(factor)?;
+    let shift = variable.change_over(earlier)?.checked_mul(factor)?;
     let offset = index.form.constant_term().checked_sub(shift)?;
     (factor != 1).then_some(IndexForm::Affine(Axis::Variable(*symbol), factor, offset))
 }

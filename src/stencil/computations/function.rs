@@ -6,7 +6,7 @@
 //! ([`SubroutineReads`]).
 //!
 //! Summaries are built from the summaries of callees. Recursive procedures have no summary, nor do procedures whose
-//! result depends on their local arrays. Summaries from other files come from a [`Library`].
+//! result depends on their local arrays. Summaries from other files come from a [`SummaryLibrary`].
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -31,9 +31,9 @@ pub struct FunctionReads {
     pub reads: Vec<FunctionRead>,
     /// The lower-case names of the host and module scalars that the result depends on. The summary does not record how
     /// these scalars were computed.
-    pub scalars: Vec<String>,
+    pub nonlocal_scalars: Vec<String>,
     /// The scalar dummy arguments on whose values the result depends, by their positions.
-    pub depends_on: BTreeSet<usize>,
+    pub used_scalar_dummies: BTreeSet<usize>,
 }
 
 impl FunctionReads {
@@ -44,7 +44,7 @@ impl FunctionReads {
 
     /// Whether the result depends on a dummy argument.
     pub fn uses_dummy(&self, dummy: usize) -> bool {
-        self.depends_on.contains(&dummy) || self.reads_dummy(dummy)
+        self.used_scalar_dummies.contains(&dummy) || self.reads_dummy(dummy)
     }
 }
 
@@ -54,14 +54,14 @@ pub struct SubroutineReads {
     /// The procedure's dummy arguments, in order.
     pub dummies: Vec<FunctionDummy>,
     /// The value that each dummy argument has on return.
-    pub given: Vec<OutputArgument>,
+    pub outputs: Vec<OutputArgument>,
 }
 
 /// The value that a subroutine returns in a dummy argument.
 #[derive(Clone, Debug)]
 pub enum OutputArgument {
     /// The argument is a scalar that is not changed.
-    Nothing,
+    Unchanged,
     /// A scalar value that depends on the array reads in the field.
     Value(FunctionReads),
     /// An unknown value.
@@ -118,7 +118,7 @@ pub enum FunctionSubscript {
     /// An index that does not depend on the arguments, or a whole dimension.
     Fixed(IndexSum),
     /// The subscript cannot be described.
-    Unclear(Reason),
+    Undescribable(Reason),
 }
 
 /// An index that depends on scalar dummy arguments.
@@ -127,7 +127,7 @@ pub struct FunctionIndex {
     /// The index as an affine expression in the dummy arguments, which are identified by position.
     pub form: Affine<usize>,
     /// Whether the index is periodic or clamped, as in `min(i+1, n)`. `form` is then its value away from the boundary.
-    pub at_border: bool,
+    pub is_periodic_or_clamped: bool,
 }
 
 /// The lower-case names of a module and of a procedure. The module is `None` for an external procedure.
@@ -135,7 +135,7 @@ pub(super) type ProcedureName = (Option<String>, String);
 
 /// The read summaries of the procedures in one file.
 #[derive(Clone, Debug, Default)]
-pub struct FileFunctions {
+pub struct FileReadSummaries {
     /// The summaries of the file's functions.
     pub functions: FxHashMap<ProcedureName, Arc<FunctionReads>>,
     /// The summaries of the file's subroutines.
@@ -143,84 +143,87 @@ pub struct FileFunctions {
 }
 
 /// The source of summaries for the procedures of other files.
-pub trait Library {
+pub trait SummaryLibrary {
     /// Returns the summaries of a file's procedures, or `None` if they are unavailable.
-    fn functions_of(&self, file: &Path) -> Option<Arc<FileFunctions>>;
+    fn file_summaries(&self, file: &Path) -> Option<Arc<FileReadSummaries>>;
 }
 
-/// A `Library` that provides no summaries, for analysing a file on its own.
+/// A `SummaryLibrary` that provides no summaries, for analysing a file on its own.
 pub struct NoLibrary;
 
-impl Library for NoLibrary {
-    fn functions_of(&self, _: &Path) -> Option<Arc<FileFunctions>> {
+impl SummaryLibrary for NoLibrary {
+    fn file_summaries(&self, _: &Path) -> Option<Arc<FileReadSummaries>> {
         None
     }
 }
 
 /// The read summaries of the procedures that a file can reference.
-pub(super) struct Functions<'t> {
+pub(super) struct ReadSummaries<'t> {
     pub procedures: &'t FileProcedures<'t>,
     /// The procedures of other files.
-    pub(super) library: &'t dyn Library,
+    pub(super) library: &'t dyn SummaryLibrary,
     /// The array lower bounds that are not constants.
-    pub bounds: LowerBounds<'t>,
+    pub lower_bounds: LowerBounds<'t>,
     /// The summaries of this file's functions.
-    pub(super) summaries: Summaries<UnitId, Option<Arc<FunctionReads>>>,
+    pub(super) function_summaries: Summaries<UnitId, Option<Arc<FunctionReads>>>,
     /// The summaries of this file's subroutines.
-    pub(super) of_subroutines: Summaries<UnitId, Option<Arc<SubroutineReads>>>,
+    pub(super) subroutine_summaries: Summaries<UnitId, Option<Arc<SubroutineReads>>>,
 }
 
-impl<'t> Functions<'t> {
+impl<'t> ReadSummaries<'t> {
     /// Creates the lookup of read summaries for a file. `library` supplies the summaries of procedures in other files.
-    pub(super) fn new(procedures: &'t FileProcedures<'t>, library: &'t dyn Library) -> Self {
+    pub(super) fn new(procedures: &'t FileProcedures<'t>, library: &'t dyn SummaryLibrary) -> Self {
         let bounds = LowerBounds::new(procedures.tree, procedures.resolved);
         let (summaries, subroutine_summaries) = (Summaries::default(), Summaries::default());
-        Functions { procedures, library, bounds, summaries, of_subroutines: subroutine_summaries }
+        ReadSummaries { procedures, library, lower_bounds: bounds, function_summaries: summaries, subroutine_summaries }
     }
 
     /// Returns the reads of the function that a symbol denotes.
-    pub(super) fn reads_of(&self, symbol: SymbolId) -> Option<Arc<FunctionReads>> {
-        self.reads_at(self.procedures.location(symbol)?)
+    pub(super) fn function_reads(&self, symbol: SymbolId) -> Option<Arc<FunctionReads>> {
+        self.function_reads_at(self.procedures.location(symbol)?)
     }
 
     /// Returns the read summary of the function that is defined at `location`.
-    pub(super) fn reads_at(&self, location: ProcedureLocation<'_>) -> Option<Arc<FunctionReads>> {
+    pub(super) fn function_reads_at(&self, location: ProcedureLocation<'_>) -> Option<Arc<FunctionReads>> {
         match location {
-            ProcedureLocation::Here(unit) => self.summary(unit),
+            ProcedureLocation::ThisFile(unit) => self.function_summary(unit),
             ProcedureLocation::OtherFile { file, module, name } => {
-                self.library.functions_of(file)?.functions.get(&(module.map(str::to_owned), name.to_owned())).cloned()
+                self.library.file_summaries(file)?.functions.get(&(module.map(str::to_owned), name.to_owned())).cloned()
             }
         }
     }
 
     /// Returns the reads of the subroutine that a symbol denotes.
-    pub(super) fn subroutine(&self, symbol: SymbolId) -> Option<Arc<SubroutineReads>> {
-        self.subroutine_at(self.procedures.location(symbol)?)
+    pub(super) fn subroutine_reads(&self, symbol: SymbolId) -> Option<Arc<SubroutineReads>> {
+        self.subroutine_reads_at(self.procedures.location(symbol)?)
     }
 
     /// Returns the read summary of the subroutine that is defined at `location`.
-    pub(super) fn subroutine_at(&self, location: ProcedureLocation<'_>) -> Option<Arc<SubroutineReads>> {
+    pub(super) fn subroutine_reads_at(&self, location: ProcedureLocation<'_>) -> Option<Arc<SubroutineReads>> {
         match location {
-            ProcedureLocation::Here(unit) => self.subroutine_summary(unit),
-            ProcedureLocation::OtherFile { file, module, name } => {
-                self.library.functions_of(file)?.subroutines.get(&(module.map(str::to_owned), name.to_owned())).cloned()
-            }
+            ProcedureLocation::ThisFile(unit) => self.subroutine_summary(unit),
+            ProcedureLocation::OtherFile { file, module, name } => self
+                .library
+                .file_summaries(file)?
+                .subroutines
+                .get(&(module.map(str::to_owned), name.to_owned()))
+                .cloned(),
         }
     }
 }
 
 /// Inserts the passed object into the arguments of a type-bound call. Returns `None` if the object has no valid
 /// position in the list.
-pub(super) fn with_object(
+pub(super) fn with_passed_object(
     bound: &BoundProcedure<'_>,
     list: &ArgumentList,
     dummies: &[FunctionDummy],
     span: Span,
 ) -> Option<ArgumentList> {
-    let position = match bound.passed {
+    let position = match bound.passed_object {
         PassedObject::First => 0,
         PassedObject::Named(name) => dummies.iter().position(|dummy| dummy.name == *name)?,
-        PassedObject::Nowhere => return Some(list.clone()),
+        PassedObject::NoPass => return Some(list.clone()),
     };
     let mut extended_list = list.clone();
     // The arguments before it have no keywords.

@@ -37,21 +37,21 @@ mod subscript;
 mod summarise;
 mod unit;
 
-pub use computation::{ArrayAccess, Computation, ConstantNames, Offsets, RelativeRead, Undescribed};
+pub use computation::{ArrayAccess, Computation, ConstantNames, Offsets, RelativeRead, UndescribedArray};
 pub use coordinate::{
     AbsoluteIndex, Axis, ClassifiedRead, Coordinate, LeftSide, WrittenForm, WrittenReference, WrittenSubscript,
 };
 pub use dump::dump;
-pub use forms::{FormedComputation, FormedRead, IndexForm};
+pub use forms::{IndexForm, SurveyComputation, SurveyRead};
 pub use function::{
-    FileFunctions, FunctionArray, FunctionDummy, FunctionIndex, FunctionRead, FunctionReads, FunctionSubscript,
-    Library, NoLibrary,
+    FileReadSummaries, FunctionArray, FunctionDummy, FunctionIndex, FunctionRead, FunctionReads, FunctionSubscript,
+    NoLibrary, SummaryLibrary,
 };
 pub use origins::{BaseKind, BasedIndex, Interpretation, Interpretations, relate_to_origins};
 pub use reason::Reason;
-pub use relative::{RelativeReads, on_paper, relate, spoken};
+pub use relative::{RelativeReads, relate, specifiable_offsets, to_paper_model};
 pub use subscript::{ArrayReference, Subscript, SubscriptKind};
-pub use summarise::file_functions;
+pub use summarise::file_summaries;
 
 use std::collections::BTreeSet;
 
@@ -62,10 +62,10 @@ use camfort_syntax::{StatementId, StatementKind, Tree};
 
 use crate::indices::{ScalarMemo, ValueContext};
 use contribution::Root;
-use function::Functions;
-use origins::{Grids, Origins, may_have_offset};
+use function::ReadSummaries;
+use origins::{GridDimensions, Origins, may_have_offset};
 use reads::is_array_valued;
-use roots::Further;
+use roots::ExtraAssignments;
 use unit::UnitContext;
 
 /// Returns all computations of a file in source order: the roots, and the assignments in `specified_statements`, which are those with
@@ -75,7 +75,7 @@ pub fn computations(
     resolved: &Resolved,
     paper: bool,
     specified_statements: &BTreeSet<StatementId>,
-    library: &dyn Library,
+    library: &dyn SummaryLibrary,
 ) -> Vec<Computation> {
     let may_be_root = |id| may_be_in_root(tree, resolved, paper, id) || !paper && may_have_offset(tree, id);
     let is_needed =
@@ -84,11 +84,21 @@ pub fn computations(
 }
 
 /// Returns the roots of a file in source order, with only DO variables and sections as origins.
-pub fn loop_computations(tree: &Tree, resolved: &Resolved, paper: bool, library: &dyn Library) -> Vec<Computation> {
+pub fn loop_computations(
+    tree: &Tree,
+    resolved: &Resolved,
+    paper: bool,
+    library: &dyn SummaryLibrary,
+) -> Vec<Computation> {
     let mut computations = Vec::new();
     let is_needed = |statements: &[StatementId]| statements.iter().any(|&id| may_be_in_root(tree, resolved, paper, id));
-    each_unit(tree, resolved, paper, library, is_needed, |unit| {
-        computations.extend(unit.roots(Further::Wanted(&BTreeSet::new()), |root| described(unit, None, root, false)).0);
+    for_each_unit(tree, resolved, paper, library, is_needed, |unit| {
+        computations.extend(
+            unit.describe_roots(ExtraAssignments::Requested(&BTreeSet::new()), |root| {
+                describe_computation(unit, None, root, false)
+            })
+            .0,
+        );
     });
     computations.sort_by_key(|computation: &Computation| computation.statement);
     computations
@@ -100,7 +110,7 @@ pub fn specified_computations(
     resolved: &Resolved,
     paper: bool,
     specified_statements: &BTreeSet<StatementId>,
-    library: &dyn Library,
+    library: &dyn SummaryLibrary,
 ) -> Vec<Computation> {
     if specified_statements.is_empty() {
         return Vec::new();
@@ -114,19 +124,20 @@ fn computations_of_units(
     resolved: &Resolved,
     paper: bool,
     specified_statements: &BTreeSet<StatementId>,
-    library: &dyn Library,
+    library: &dyn SummaryLibrary,
     is_needed: impl Fn(&[StatementId]) -> bool,
 ) -> Vec<Computation> {
     let mut computations = Vec::new();
-    let grids = Grids::new(tree, resolved);
-    each_unit(tree, resolved, paper, library, is_needed, |unit| {
+    let grids = GridDimensions::new(tree, resolved);
+    for_each_unit(tree, resolved, paper, library, is_needed, |unit| {
         let flow = unit.values.flow;
         let (Some(&first), Some(&last)) = (flow.statements.first(), flow.statements.last()) else { return };
         let positions =
             specified_statements.range(first..=last).filter_map(|&statement| flow.position(statement)).collect();
         let origins = (!paper).then(|| Origins::new(unit, &grids));
-        let describe = |root: &Root| described(unit, origins.as_ref(), root, !specified_statements.is_empty());
-        let (roots, covered_positions) = unit.roots(Further::Wanted(&positions), describe);
+        let describe =
+            |root: &Root| describe_computation(unit, origins.as_ref(), root, !specified_statements.is_empty());
+        let (roots, covered_positions) = unit.describe_roots(ExtraAssignments::Requested(&positions), describe);
         computations.extend(roots);
         if !paper {
             computations.extend(unit.origin_roots(covered_positions, describe));
@@ -140,48 +151,49 @@ fn computations_of_units(
 
 /// Returns the computations of a file for the survey, in source order. Besides the roots, these are the assignments in
 /// loops or to whole arrays that read only at absolute indices.
-pub fn formed_computations(
+pub fn survey_computations(
     tree: &Tree,
     resolved: &Resolved,
     paper: bool,
-    library: &dyn Library,
-) -> Vec<FormedComputation> {
+    library: &dyn SummaryLibrary,
+) -> Vec<SurveyComputation> {
     let mut computations = Vec::new();
     let is_needed = |statements: &[StatementId]| statements.iter().any(|&id| may_be_in_root(tree, resolved, paper, id));
-    each_unit(tree, resolved, paper, library, is_needed, |unit| {
-        computations.extend(unit.roots(Further::FixedReads, |root| forms::describe(unit, root)).0);
+    for_each_unit(tree, resolved, paper, library, is_needed, |unit| {
+        computations
+            .extend(unit.describe_roots(ExtraAssignments::FixedReads, |root| forms::survey_computation(unit, root)).0);
     });
-    computations.sort_by_key(|entry: &FormedComputation| entry.computation.statement);
+    computations.sort_by_key(|entry: &SurveyComputation| entry.computation.statement);
     computations
 }
 
 /// Analyses each program unit whose list of statements `is_needed` accepts.
-fn each_unit(
+fn for_each_unit(
     tree: &Tree,
     resolved: &Resolved,
     paper: bool,
-    library: &dyn Library,
+    library: &dyn SummaryLibrary,
     is_needed: impl Fn(&[StatementId]) -> bool,
     mut visit: impl FnMut(&UnitContext<'_>),
 ) {
     let procedures = FileProcedures::new(tree, resolved);
-    let functions = Functions::new(&procedures, library);
+    let functions = ReadSummaries::new(&procedures, library);
     let changed_by_internal = procedures.changed_by_internal(&procedures.internal_effects());
     for (unit, statements) in procedures.all_statements().iter_enumerated() {
         // The computations of a template or generic subprogram depend on its instance.
         if tree.is_generic(unit) || !is_needed(statements) {
             continue;
         }
-        let flow = unit_flow(tree, resolved, unit, statements.clone(), functions.effects(unit));
+        let flow = unit_flow(tree, resolved, unit, statements.clone(), functions.conservative_effects(unit));
         let names_in_unparsed = relative::names_in_unparsed(tree, resolved, &flow);
         let values = ValueContext {
             tree,
             resolved,
             flow: &flow,
-            paper,
+            paper_mode: paper,
             changed_by_internal: &changed_by_internal,
-            bounds: &functions.bounds,
-            summarises: false,
+            lower_bounds: &functions.lower_bounds,
+            is_summarising: false,
             memo: ScalarMemo::default(),
         };
         visit(&UnitContext::new(values, &names_in_unparsed, &functions));
@@ -199,13 +211,13 @@ fn may_be_in_root(tree: &Tree, resolved: &Resolved, paper: bool, id: StatementId
 
 /// Builds the `Computation` for a root assignment. `keep_classified` also retains the reads as written, which are
 /// needed to check a specification.
-fn described(
+fn describe_computation(
     unit: &UnitContext<'_>,
     origins: Option<&Origins<'_, '_>>,
     root: &Root,
     keep_classified: bool,
 ) -> Computation {
-    let by_array = relative::by_array(root);
+    let by_array = relative::group_by_array(root);
     let mut computation = relative::relativise(unit, root, &by_array);
     if let Some(origins) = origins {
         origins.apply(root, &by_array, &mut computation);
@@ -214,7 +226,7 @@ fn described(
         let loops = &unit.values.flow.loops;
         let induction_variables = unit.values.flow.induction_variables(loops.innermost(root.position));
         computation.loops = induction_variables
-            .map(|(id, variable)| (variable.symbol, loops.loops[id].header..=loops.loops[id].last))
+            .map(|(id, variable)| (variable.symbol, loops.loops[id].header..=loops.loops[id].last_statement))
             .collect();
     } else {
         computation.interpretations.clear();

@@ -10,11 +10,11 @@ use camfort_syntax::{Argument, ArgumentList, Expression, ExpressionKind, Part, R
 
 use super::Reason;
 use super::alignment::Alignments;
-use super::reader::Reader;
+use super::reader::ReadCollector;
 use super::subscript::{ArrayReference, Subscript, SubscriptKind};
 
 /// The rank of a dummy argument, if it is known.
-enum Taken {
+enum DummyRank {
     /// A scalar, which receives one element.
     Scalar,
     Array,
@@ -22,44 +22,53 @@ enum Taken {
     Unknown,
 }
 
-impl Reader<'_, '_> {
+impl ReadCollector<'_, '_> {
     /// Collects the reads in the arguments of a function that has no summary.
-    pub(super) fn passed(&mut self, function: Option<SymbolId>, list: &ArgumentList, alignments: &Alignments) {
+    pub(super) fn collect_unsummarised_call(
+        &mut self,
+        function: Option<SymbolId>,
+        list: &ArgumentList,
+        alignments: &Alignments,
+    ) {
         for (position, item) in list.items.iter().enumerate() {
-            let before = self.found.len();
-            self.argument(&item.value, alignments);
+            let before = self.reads.len();
+            self.collect_argument(&item.value, alignments);
             if let Some(argument) = item.expression()
                 && self.may_read_any(function, position, item)
             {
-                self.pass_to_unknown(before, argument);
+                self.mark_passed_to_unknown(before, argument);
             }
         }
     }
 
     /// Records the non-local arrays that a callee in this file reads.
-    pub(super) fn note_nonlocal_reads(&mut self, reference: &Reference) {
+    pub(super) fn record_nonlocal_reads(&mut self, reference: &Reference) {
         let context = self.context();
-        if let Some(list) = reference.parts.last().and_then(|last| last.lists.first()).filter(|_| !self.values().paper)
+        if let Some(list) =
+            reference.parts.last().and_then(|last| last.lists.first()).filter(|_| !self.values().paper_mode)
         {
-            self.nonlocal_arrays(self.unit.functions.procedures.candidates(context.statement, reference), list.span);
+            self.record_nonlocal_arrays(
+                self.unit.functions.procedures.candidate_callees(context.statement, reference),
+                list.span,
+            );
         }
     }
 
     /// Records the non-local arrays that the given procedures read. The procedures must be in this file, and the reads
     /// are attributed to `span`.
-    pub(super) fn nonlocal_arrays(&mut self, procedures: Vec<UnitId>, span: Span) {
+    pub(super) fn record_nonlocal_arrays(&mut self, procedures: Vec<UnitId>, span: Span) {
         let context = self.context();
         let arrays = self.unit.functions.procedures.nonlocal_arrays(context.statement, procedures);
         for ((symbol, components), ordinal) in arrays.into_iter().zip(1..) {
             let names = std::iter::once(context.resolved.symbol(symbol).name).chain(components.iter().copied());
-            self.found.push(ArrayReference {
+            self.reads.push(ArrayReference {
                 spelling: names.map(|name| context.tree.names.text(name)).collect::<Vec<_>>().join("%"),
                 array: ArrayKey { symbol, components },
                 span,
                 ordinal,
                 statement: context.statement,
                 subscripts: vec![Subscript::new(SubscriptKind::Other(Reason::ProcedureInFlow), span)],
-                declared: true,
+                is_known_array: true,
                 is_passed_to_unknown: true,
                 is_factor: false,
             });
@@ -68,9 +77,9 @@ impl Reader<'_, '_> {
 
     /// Marks the read of an actual argument as passed to a procedure with unknown reads. Only `self.found[from..]` is
     /// searched for the read.
-    pub(super) fn pass_to_unknown(&mut self, from: usize, argument: &Expression) {
-        let Some(passed_array) = self.array_passed(argument) else { return };
-        let argument_reads = self.found[from..].iter_mut().filter(|read| read.span == passed_array.span);
+    pub(super) fn mark_passed_to_unknown(&mut self, from: usize, argument: &Expression) {
+        let Some(passed_array) = self.passed_array(argument) else { return };
+        let argument_reads = self.reads[from..].iter_mut().filter(|read| read.span == passed_array.span);
         argument_reads.for_each(|read| read.is_passed_to_unknown = true);
     }
 
@@ -85,16 +94,16 @@ impl Reader<'_, '_> {
     /// Returns whether a function may read any element of the array that is passed at this position.
     fn may_read_any(&self, function: Option<SymbolId>, position: usize, item: &Argument) -> bool {
         let context = self.context();
-        let Some(passed_array) = item.expression().and_then(|expression| self.array_passed(expression)) else {
+        let Some(passed_array) = item.expression().and_then(|expression| self.passed_array(expression)) else {
             return false;
         };
         let Some(function) = function else { return true };
         let procedures = self.unit.functions.procedures;
-        match self.taken(function, position, item) {
-            Taken::Unknown => true,
-            Taken::Scalar => false,
+        match self.dummy_rank(function, position, item) {
+            DummyRank::Unknown => true,
+            DummyRank::Scalar => false,
             // A pure function reads only part of the section, and the alignment says which part.
-            Taken::Array => {
+            DummyRank::Array => {
                 let is_element = context.resolved.rank(context.tree, context.statement, passed_array) == Some(0);
                 is_element || !procedures.is_pure(function)
             }
@@ -103,35 +112,35 @@ impl Reader<'_, '_> {
 
     /// Returns the rank of the dummy argument for an actual argument of a function.
     #[expect(clippy::wildcard_enum_match_arm, reason = "without an interface only a body in the file says more")]
-    fn taken(&self, function: SymbolId, position: usize, item: &Argument) -> Taken {
+    fn dummy_rank(&self, function: SymbolId, position: usize, item: &Argument) -> DummyRank {
         let context = self.context();
-        let classify_dummy = |is_array| if is_array { Taken::Array } else { Taken::Scalar };
+        let classify_dummy = |is_array| if is_array { DummyRank::Array } else { DummyRank::Scalar };
         match &context.resolved.symbol(function).kind {
             SymbolKind::Function { interface: Some(interface) } => {
                 let dummy = interface.dummy_for(item, position, &context.tree.names);
-                dummy.map_or(Taken::Unknown, |dummy| classify_dummy(dummy.shape.is_some()))
+                dummy.map_or(DummyRank::Unknown, |dummy| classify_dummy(dummy.shape.is_some()))
             }
             // Generic resolution selects a procedure whose dummy argument has the rank of the actual one (clause
             // 15.5.5.2).
-            SymbolKind::Generic { .. } => Taken::Scalar,
+            SymbolKind::Generic { .. } => DummyRank::Scalar,
             _ => match self.unit.functions.procedures.dummies_of(function) {
                 Some(dummies) => {
                     let names = dummies.iter().map(|(name, _)| *name);
-                    let dummy_position = item.dummy(position, names, &context.tree.names);
+                    let dummy_position = item.dummy_index(position, names, &context.tree.names);
                     let dummy = dummy_position.and_then(|index| dummies.get(index));
-                    dummy.map_or(Taken::Unknown, |&(_, is_array)| classify_dummy(is_array))
+                    dummy.map_or(DummyRank::Unknown, |&(_, is_array)| classify_dummy(is_array))
                 }
-                None => Taken::Unknown,
+                None => DummyRank::Unknown,
             },
         }
     }
 
     /// Returns the array, array element or section that an actual argument denotes, or `None` if the argument is a
     /// computed value.
-    fn array_passed<'e>(&self, expression: &'e Expression) -> Option<&'e Expression> {
+    fn passed_array<'e>(&self, expression: &'e Expression) -> Option<&'e Expression> {
         let context = self.context();
         match &expression.kind {
-            ExpressionKind::PercentFunction(_, inner) => self.array_passed(inner),
+            ExpressionKind::PercentFunction(_, inner) => self.passed_array(inner),
             ExpressionKind::Reference(reference) => {
                 let classes = context.resolved.classify(context.tree, context.statement, reference);
                 let last: Option<(&Part, &PartClass)> = reference.parts.last().zip(classes.last());

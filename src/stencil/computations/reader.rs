@@ -4,33 +4,33 @@
 use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::names::ExpressionContext;
 
-use super::dimension::Start;
+use super::dimension::SectionStart;
 use super::subscript::ArrayReference;
 use super::unit::UnitContext;
 use crate::indices::{Evaluator, ValueContext};
 
 /// Collects the array reads of one assignment.
-pub(super) struct Reader<'a, 't> {
+pub(super) struct ReadCollector<'a, 't> {
     /// The unit that contains the assignment.
     pub(super) unit: &'a UnitContext<'t>,
     /// The evaluator for the subscripts of the assignment.
     pub(super) evaluator: Evaluator<'a, 't>,
     /// The start of each section on the left side.
-    pub(super) axes: Vec<Start>,
-    pub(super) found: Vec<ArrayReference>,
+    pub(super) axes: Vec<SectionStart>,
+    pub(super) reads: Vec<ArrayReference>,
     /// The number of statement functions that are currently being inlined.
-    pub(super) depth: usize,
+    pub(super) inlining_depth: usize,
 }
 
-impl<'a, 't> Reader<'a, 't> {
+impl<'a, 't> ReadCollector<'a, 't> {
     /// Creates a reader for the statement at a position, with no sections of the left side recorded yet.
     pub(super) fn new(unit: &'a UnitContext<'t>, position: FlowPosition) -> Self {
-        Reader {
+        ReadCollector {
             unit,
             evaluator: Evaluator::new(&unit.values, position),
             axes: Vec::new(),
-            found: Vec::new(),
-            depth: 0,
+            reads: Vec::new(),
+            inlining_depth: 0,
         }
     }
 

@@ -6,13 +6,13 @@
 //! - *alignment* of a dimension of an expression: the axis that the dimension corresponds to, unless a function such as
 //!   SUM reduces that dimension.
 //!
-//! Entry points: [`references`] for an assignment, [`Reader`] for any expression.
+//! Entry points: [`assignment_references`] for an assignment, [`ReadCollector`] for any expression.
 
-use camfort_semantics::flow::{FlowPosition, associated_element, canonical, selector_of};
+use camfort_semantics::flow::{FlowPosition, associated_element, canonical_symbol, selector_of};
 use camfort_semantics::names::{ExpressionContext, PartClass, SymbolId, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
-use camfort_syntax::forms::Shifted;
+use camfort_syntax::forms::ShiftedExpression;
 use camfort_syntax::{
     Argument, ArgumentList, ArgumentValue, BinaryOperator, Expression, ExpressionKind, ImpliedDo, Part, Reference,
     Section, StatementId, UnaryOperator,
@@ -20,9 +20,9 @@ use camfort_syntax::{
 use rustc_hash::FxHashMap;
 
 use super::Reason;
-use super::alignment::{Alignment, Alignments, through_operator};
+use super::alignment::{Alignment, Alignments, operand_alignments};
 use super::dimension::{DimensionKind, ReferenceDimension};
-use super::reader::Reader;
+use super::reader::ReadCollector;
 use super::subscript::{ArrayReference, Subscript, SubscriptKind, spelling};
 use super::unit::UnitContext;
 use crate::indices::{Evaluator, Index, OpaqueDependencies, OpaqueKey};
@@ -30,29 +30,29 @@ use crate::indices::{Evaluator, Index, OpaqueDependencies, OpaqueKey};
 /// Returns the array references of an assignment. The first list has the array that it writes, if any; in paper mode,
 /// it has one entry per subscripted part. The second has the reads in the right side and in the subscripts of both
 /// sides.
-pub(super) fn references(
+pub(super) fn assignment_references(
     unit: &UnitContext<'_>,
     position: FlowPosition,
     target: &Reference,
     value: &Expression,
 ) -> (Vec<ArrayReference>, Vec<ArrayReference>) {
-    let mut reader = Reader::new(unit, position);
-    if !unit.values.paper {
-        reader.axes = reader.sections(target);
+    let mut reader = ReadCollector::new(unit, position);
+    if !unit.values.paper_mode {
+        reader.axes = reader.section_starts(target);
     }
     let aligned = Alignments::aligned(reader.axes.len());
     let span = reader.context().tree.statements[reader.context().statement].span;
-    reader.array(target, span, &aligned);
-    let writes = reader.found.extract_if(.., |reference| reference.span == span).collect();
-    reader.expression(value, &aligned);
+    reader.collect_array(target, span, &aligned);
+    let writes = reader.reads.extract_if(.., |reference| reference.span == span).collect();
+    reader.collect_expression(value, &aligned);
     if reader.context().is_from_macro() {
-        number_expanded(&mut reader.found);
+        number_macro_reads(&mut reader.reads);
     }
-    (writes, reader.found)
+    (writes, reader.reads)
 }
 
 /// Numbers the reads from one macro expansion in order, so that they can be distinguished although they share a span.
-fn number_expanded(reads: &mut [ArrayReference]) {
+fn number_macro_reads(reads: &mut [ArrayReference]) {
     let mut read_counts: FxHashMap<(Span, StatementId), u32> = FxHashMap::default();
     for read in &*reads {
         *read_counts.entry((read.span, read.statement)).or_default() += 1;
@@ -64,56 +64,56 @@ fn number_expanded(reads: &mut [ArrayReference]) {
     }
 }
 
-impl Reader<'_, '_> {
+impl ReadCollector<'_, '_> {
     /// Collects the array reads of an expression. `alignments` relates the expression's dimensions to the sections of
     /// the left side.
-    pub(super) fn expression(&mut self, expression: &Expression, alignments: &Alignments) {
+    pub(super) fn collect_expression(&mut self, expression: &Expression, alignments: &Alignments) {
         match &expression.kind {
-            ExpressionKind::Reference(reference) => self.reference(reference, expression.span, alignments),
+            ExpressionKind::Reference(reference) => self.collect_reference(reference, expression.span, alignments),
             ExpressionKind::Parenthesised(inner) | ExpressionKind::PercentFunction(_, inner) => {
-                self.expression(inner, alignments);
+                self.collect_expression(inner, alignments);
             }
             ExpressionKind::Unary(operator, inner) => {
                 let is_defined = matches!(operator, UnaryOperator::Defined(_));
-                self.expression(inner, &through_operator(alignments, is_defined));
+                self.collect_expression(inner, &operand_alignments(alignments, is_defined));
             }
             ExpressionKind::Binary(operations) => {
                 let is_defined =
                     operations.rest.iter().any(|(operator, _)| matches!(operator, BinaryOperator::Defined(_)));
-                let alignments = through_operator(alignments, is_defined);
-                operations.operands().for_each(|operand| self.expression(operand, &alignments));
+                let alignments = operand_alignments(alignments, is_defined);
+                operations.operands().for_each(|operand| self.collect_expression(operand, &alignments));
             }
             ExpressionKind::Conditional(tests, last) => {
                 for (test, value) in tests {
-                    self.expression(test, &Alignments::scalar());
-                    self.expression(value, alignments);
+                    self.collect_expression(test, &Alignments::scalar());
+                    self.collect_expression(value, alignments);
                 }
-                self.expression(last, alignments);
+                self.collect_expression(last, alignments);
             }
-            ExpressionKind::ArrayConstructor { values, .. } => self.constructor(values, alignments),
+            ExpressionKind::ArrayConstructor { values, .. } => self.collect_constructor(values, alignments),
             ExpressionKind::ImpliedDo(implied) => {
-                self.implied(implied, alignments);
+                self.collect_implied_do(implied, alignments);
                 let bounds = [&implied.lower, &implied.upper].into_iter().chain(&implied.step);
-                bounds.for_each(|bound| self.expression(bound, &Alignments::scalar()));
+                bounds.for_each(|bound| self.collect_expression(bound, &Alignments::scalar()));
             }
             ExpressionKind::Complex(parts) => {
-                self.expression(&parts.0, alignments);
-                self.expression(&parts.1, alignments);
+                self.collect_expression(&parts.0, alignments);
+                self.collect_expression(&parts.1, alignments);
             }
             ExpressionKind::Substring(parent, range) => {
-                self.expression(parent, alignments);
-                self.arguments(range, &Alignments::scalar());
+                self.collect_expression(parent, alignments);
+                self.collect_arguments(range, &Alignments::scalar());
             }
             ExpressionKind::Repeat(count, value) => {
-                self.expression(count, alignments);
-                self.expression(value, alignments);
+                self.collect_expression(count, alignments);
+                self.collect_expression(value, alignments);
             }
             ExpressionKind::Literal(_) | ExpressionKind::Star | ExpressionKind::Nil => {}
         }
     }
 
     /// Collects the reads of an implied DO, whose variable is local to it (clause 19.4).
-    pub(super) fn implied(&mut self, implied: &ImpliedDo, alignments: &Alignments) {
+    pub(super) fn collect_implied_do(&mut self, implied: &ImpliedDo, alignments: &Alignments) {
         let context = self.context();
         let mut bindings = self.evaluator.bindings.cloned().unwrap_or_default();
         if let Some(symbol) = context.resolved.symbol_at(context.statement, implied.variable.name) {
@@ -122,17 +122,22 @@ impl Reader<'_, '_> {
                 OpaqueKey::ImpliedDo(name.to_owned()),
                 OpaqueDependencies { runs_over: true, ..OpaqueDependencies::default() },
             );
-            bindings.insert(canonical(context.resolved, symbol), vec![counter_value]);
+            bindings.insert(canonical_symbol(context.resolved, symbol), vec![counter_value]);
         }
         let evaluator = Evaluator { bindings: Some(&bindings), ..self.evaluator };
-        let mut reader =
-            Reader { unit: self.unit, evaluator, axes: self.axes.clone(), found: Vec::new(), depth: self.depth };
-        implied.items.iter().for_each(|item| reader.expression(item, alignments));
-        let reads = reader.found;
-        self.found.extend(reads);
+        let mut reader = ReadCollector {
+            unit: self.unit,
+            evaluator,
+            axes: self.axes.clone(),
+            reads: Vec::new(),
+            inlining_depth: self.inlining_depth,
+        };
+        implied.items.iter().for_each(|item| reader.collect_expression(item, alignments));
+        let reads = reader.reads;
+        self.reads.extend(reads);
     }
 
-    fn reference(&mut self, reference: &Reference, span: Span, alignments: &Alignments) {
+    fn collect_reference(&mut self, reference: &Reference, span: Span, alignments: &Alignments) {
         let context = self.context();
         if self.is_plain_scalar(reference) {
             return;
@@ -141,17 +146,17 @@ impl Reader<'_, '_> {
         if intrinsic.is_some_and(|(function, _)| function.is_inquiry()) {
             let lists = reference.parts.iter().flat_map(|part| &part.lists);
             let other_arguments = lists.flat_map(|list| list.items.iter().skip(1)).filter_map(Argument::expression);
-            other_arguments.for_each(|argument| self.expression(argument, &Alignments::scalar()));
+            other_arguments.for_each(|argument| self.collect_expression(argument, &Alignments::scalar()));
             return;
         }
-        if let Some((function, list)) = intrinsic.filter(|_| !self.values().paper) {
-            return self.intrinsic(function, list, alignments);
+        if let Some((function, list)) = intrinsic.filter(|_| !self.values().paper_mode) {
+            return self.collect_intrinsic(function, list, alignments);
         }
-        if self.array(reference, span, alignments) {
+        if self.collect_array(reference, span, alignments) {
             return;
         }
-        if !self.values().paper
-            && (self.selector(reference, span, alignments) || self.call(reference, span, alignments))
+        if !self.values().paper_mode
+            && (self.collect_selector(reference, span, alignments) || self.collect_call(reference, span, alignments))
         {
             return;
         }
@@ -159,19 +164,19 @@ impl Reader<'_, '_> {
             return;
         }
         let classes = context.resolved.classify(context.tree, context.statement, reference);
-        let passes_through = self.values().paper || self.is_elemental(reference);
+        let passes_through = self.values().paper_mode || self.is_elemental(reference);
         for (part, class) in reference.parts.iter().zip(classes) {
             let is_function = matches!(class, PartClass::Function | PartClass::Unknown) && !passes_through;
-            let unclear = Alignments::unclear();
+            let unclear = Alignments::unknown();
             let argument_alignments = if is_function { &unclear } else { alignments };
             for list in part.all_lists() {
                 if class == PartClass::Function && is_function {
                     let function = std::ptr::eq(part, &reference.parts[0]).then_some(part.name.name);
                     let function = function.and_then(|name| context.resolved.symbol_at(context.statement, name));
-                    self.passed(function, list, argument_alignments);
-                    self.note_nonlocal_reads(reference);
+                    self.collect_unsummarised_call(function, list, argument_alignments);
+                    self.record_nonlocal_reads(reference);
                 } else {
-                    self.arguments(list, argument_alignments);
+                    self.collect_arguments(list, argument_alignments);
                 }
             }
         }
@@ -185,22 +190,22 @@ impl Reader<'_, '_> {
         symbol.is_some_and(|symbol| resolved.symbol(symbol).is_scalar_variable())
     }
 
-    pub(super) fn arguments(&mut self, list: &ArgumentList, alignments: &Alignments) {
-        list.items.iter().for_each(|item| self.argument(&item.value, alignments));
+    pub(super) fn collect_arguments(&mut self, list: &ArgumentList, alignments: &Alignments) {
+        list.items.iter().for_each(|item| self.collect_argument(&item.value, alignments));
     }
 
-    pub(super) fn argument(&mut self, value: &ArgumentValue, alignments: &Alignments) {
+    pub(super) fn collect_argument(&mut self, value: &ArgumentValue, alignments: &Alignments) {
         match value {
-            ArgumentValue::Expression(expression) => self.expression(expression, alignments),
-            ArgumentValue::Section(section) => self.bounds(section),
-            ArgumentValue::Multiple(inner) => self.argument(inner, &Alignments::unclear()),
+            ArgumentValue::Expression(expression) => self.collect_expression(expression, alignments),
+            ArgumentValue::Section(section) => self.collect_bounds(section),
+            ArgumentValue::Multiple(inner) => self.collect_argument(inner, &Alignments::unknown()),
             ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted => {}
         }
     }
 
-    fn bounds(&mut self, section: &Section) {
+    fn collect_bounds(&mut self, section: &Section) {
         let bounds = section.lower.iter().chain(&section.upper).chain(&section.stride);
-        bounds.for_each(|bound| self.expression(bound, &Alignments::scalar()));
+        bounds.for_each(|bound| self.collect_expression(bound, &Alignments::scalar()));
     }
 
     /// Returns whether a user-defined function is elemental, so that its arguments have the same alignments as its
@@ -214,13 +219,13 @@ impl Reader<'_, '_> {
     }
 
     /// Collects the reads of the expression that an associate name denotes.
-    fn selector(&mut self, reference: &Reference, span: Span, alignments: &Alignments) -> bool {
+    fn collect_selector(&mut self, reference: &Reference, span: Span, alignments: &Alignments) -> bool {
         let context = self.context();
         let [Part { name, lists, .. }] = reference.parts.as_slice() else { return false };
         let Some(symbol) = context.resolved.symbol_at(context.statement, name.name) else { return false };
         match selector_of(context.tree, context.resolved, symbol) {
             Some((statement, selector)) if lists.is_empty() => {
-                self.inline(statement, span, |reader| reader.expression(selector, alignments))
+                self.inline_selector(statement, span, |reader| reader.collect_expression(selector, alignments))
             }
             _ => false,
         }
@@ -228,32 +233,32 @@ impl Reader<'_, '_> {
 
     /// Runs `read` to collect the reads of the selector in `statement`, and attributes them to the associate name at
     /// `span`. Returns `false` if the selector cannot be inlined.
-    fn inline(&mut self, statement: StatementId, span: Span, read: impl FnOnce(&mut Self)) -> bool {
+    fn inline_selector(&mut self, statement: StatementId, span: Span, read: impl FnOnce(&mut Self)) -> bool {
         let values = self.values();
         let Some(position) = values.flow.position(statement) else { return false };
-        if !self.unit.may_inline() {
+        if !self.unit.try_count_inlining() {
             return false;
         }
-        let before = self.found.len();
+        let before = self.reads.len();
         let outer = std::mem::replace(&mut self.evaluator, Evaluator::new(values, position));
         read(self);
         self.evaluator = outer;
-        self.settle(before, self.evaluator.position, position);
-        self.rename(before, span);
+        self.move_reads_to_use(before, self.evaluator.position, position);
+        self.attribute_reads(before, span);
         true
     }
 
     /// If a reference denotes an array, records the read of that array and the reads in its subscripts. Returns `false`
     /// for a scalar or a function.
-    fn array(&mut self, reference: &Reference, span: Span, alignments: &Alignments) -> bool {
+    fn collect_array(&mut self, reference: &Reference, span: Span, alignments: &Alignments) -> bool {
         let context = self.context();
         let Some(first) = reference.parts.first() else { return false };
         let Some(symbol) = context.resolved.symbol_at(context.statement, first.name.name) else { return false };
-        if !self.values().paper && self.element(reference, symbol, span, alignments) {
+        if !self.values().paper_mode && self.collect_associated_element(reference, symbol, span, alignments) {
             return true;
         }
         let is_array = |class: &PartClass| matches!(class, PartClass::Array { .. });
-        if reference.as_name().is_some() && !is_array(&context.resolved.class_of(symbol, first)) {
+        if reference.as_name().is_some() && !is_array(&context.resolved.classify_first_part(symbol, first)) {
             return false;
         }
         let classes = context.resolved.classify(context.tree, context.statement, reference);
@@ -272,16 +277,16 @@ impl Reader<'_, '_> {
             ordinal: 0,
             statement: context.statement,
             subscripts,
-            declared,
+            is_known_array: declared,
             is_passed_to_unknown: false,
             is_factor: false,
         };
-        if self.values().paper {
+        if self.values().paper_mode {
             let parts = reference.parts.iter().zip(&classes).enumerate();
             let arrays = parts.filter(|(_, (part, class))| is_array(class) || is_unknown((part, class)));
             for (index, (part, class)) in arrays {
-                let subscripts = subscripts_on_paper(&self.evaluator, part, class);
-                self.found.push(array(
+                let subscripts = paper_subscripts(&self.evaluator, part, class);
+                self.reads.push(array(
                     ArrayKey::new(symbol, &reference.parts[..=index]),
                     std::slice::from_ref(part),
                     subscripts,
@@ -289,29 +294,35 @@ impl Reader<'_, '_> {
                 ));
             }
             let lists = reference.parts.iter().flat_map(|part| part.all_lists());
-            lists.for_each(|list| self.arguments(list, alignments));
+            lists.for_each(|list| self.collect_arguments(list, alignments));
             return true;
         }
         let subscripts = self.subscripts(reference, &classes, alignments);
-        let key = ArrayKey::new(canonical(context.resolved, symbol), &reference.parts);
-        self.found.push(array(key, &reference.parts, subscripts, !unknown));
+        let key = ArrayKey::new(canonical_symbol(context.resolved, symbol), &reference.parts);
+        self.reads.push(array(key, &reference.parts, subscripts, !unknown));
         true
     }
 
     /// Records an array read through an associate name whose selector is an array element or part of an element.
-    fn element(&mut self, reference: &Reference, symbol: SymbolId, span: Span, alignments: &Alignments) -> bool {
+    fn collect_associated_element(
+        &mut self,
+        reference: &Reference,
+        symbol: SymbolId,
+        span: Span,
+        alignments: &Alignments,
+    ) -> bool {
         let context = self.context();
         let Some((statement, selector)) = associated_element(context.tree, context.resolved, symbol) else {
             return false;
         };
         let ExpressionKind::Reference(selector_reference) = &selector.kind else { return false };
         let read_element = |reader: &mut Self| {
-            reader.array(selector_reference, selector.span, &Alignments::scalar());
+            reader.collect_array(selector_reference, selector.span, &Alignments::scalar());
         };
-        if !self.inline(statement, span, read_element) {
+        if !self.inline_selector(statement, span, read_element) {
             return false;
         }
-        let Some(mut element) = self.found.pop() else { return false };
+        let Some(mut element) = self.reads.pop() else { return false };
         let classes = context.resolved.classify(context.tree, context.statement, reference);
         element.subscripts.extend(self.subscripts(reference, &classes, alignments));
         let after = &reference.parts[1..];
@@ -319,19 +330,19 @@ impl Reader<'_, '_> {
         if !after.is_empty() {
             element.spelling += &format!("%{}", spelling(context, after));
         }
-        self.found.push(element);
+        self.reads.push(element);
         true
     }
 
     /// Moves the reads in `self.found[from..]` from the statement that evaluates their subscripts to the statement that
     /// uses them. A subscript whose value may differ between the two becomes an unknown fixed index, or a loop-varying
     /// index if a loop encloses both statements.
-    fn settle(&mut self, from: usize, evaluation_position: FlowPosition, position: FlowPosition) {
+    fn move_reads_to_use(&mut self, from: usize, evaluation_position: FlowPosition, position: FlowPosition) {
         let values = self.values();
         let no_loop = values.common_loop(evaluation_position, position).is_none();
-        for subscript in self.found[from..].iter_mut().flat_map(|read| &mut read.subscripts) {
+        for subscript in self.reads[from..].iter_mut().flat_map(|read| &mut read.subscripts) {
             let (SubscriptKind::Index(indices) | SubscriptKind::Window(indices)) = &subscript.kind else { continue };
-            if !indices.iter().all(|value| values.is_settled(evaluation_position, position, value)) {
+            if !indices.iter().all(|value| values.has_same_meaning(evaluation_position, position, value)) {
                 subscript.kind = match no_loop {
                     true => SubscriptKind::Index(vec![Index::opaque(
                         OpaqueKey::Evaluated(indices.clone(), position),
@@ -344,9 +355,9 @@ impl Reader<'_, '_> {
     }
 
     /// Attributes the reads in `self.found[from..]` to the reference at `span`, and numbers them in order.
-    pub(super) fn rename(&mut self, from: usize, span: Span) {
+    pub(super) fn attribute_reads(&mut self, from: usize, span: Span) {
         let statement = self.context().statement;
-        for (read, ordinal) in self.found[from..].iter_mut().zip(1..) {
+        for (read, ordinal) in self.reads[from..].iter_mut().zip(1..) {
             (read.span, read.statement, read.ordinal) = (span, statement, ordinal);
         }
     }
@@ -357,7 +368,7 @@ impl Reader<'_, '_> {
         let rank = dimensions.iter().filter(|dimension| dimension.is_section()).count();
         let mut sections = 0..rank;
         let mut alignment = || {
-            sections.next().map_or(Alignment::Unclear(Reason::NonNeighbourIndex), |dimension| {
+            sections.next().map_or(Alignment::Unknown(Reason::NonNeighbourIndex), |dimension| {
                 alignments.dimension(dimension, rank)
             })
         };
@@ -366,41 +377,41 @@ impl Reader<'_, '_> {
             let (mut constant_name, mut scalar) = (None, None);
             let kind = match kind {
                 DimensionKind::Section(start, triplet) => {
-                    triplet.into_iter().for_each(|section| self.bounds(section));
-                    self.section(triplet, &start, &alignment(), span)
+                    triplet.into_iter().for_each(|section| self.collect_bounds(section));
+                    self.section_subscript(triplet, &start, &alignment(), span)
                 }
                 DimensionKind::Vector(index) => {
-                    self.expression(index, &Alignments::Each(vec![alignment()]));
+                    self.collect_expression(index, &Alignments::PerDimension(vec![alignment()]));
                     SubscriptKind::Other(Reason::IndirectIndex)
                 }
                 DimensionKind::Index(index) => {
-                    let before = self.found.len();
-                    self.expression(index, &Alignments::scalar());
+                    let before = self.reads.len();
+                    self.collect_expression(index, &Alignments::scalar());
                     if classes.contains(&PartClass::Unknown) && !self.may_be_index(index) {
-                        self.pass_to_unknown(before, index);
+                        self.mark_passed_to_unknown(before, index);
                     }
                     constant_name = self.constant_name(index);
-                    let Shifted { name, offset, .. } = Shifted::new(index);
+                    let ShiftedExpression { name, offset, .. } = ShiftedExpression::new(index);
                     scalar = name.map(|name| (name, offset));
                     SubscriptKind::Index(self.evaluator.evaluate(index))
                 }
                 DimensionKind::Unknown(value) => {
-                    self.argument(value, &Alignments::unclear());
+                    self.collect_argument(value, &Alignments::unknown());
                     SubscriptKind::Other(Reason::NonNeighbourIndex)
                 }
             };
-            subscripts.push(Subscript { kind, span, constant_name, scalar });
+            subscripts.push(Subscript { kind, span, constant_name, name_with_offset: scalar });
         }
         for (part, class) in reference.parts.iter().zip(classes) {
             let has_subscripts = matches!(class, PartClass::Array { .. } | PartClass::Unknown);
             let other_lists = part.all_lists().skip(usize::from(has_subscripts));
-            other_lists.for_each(|list| self.arguments(list, &Alignments::scalar()));
+            other_lists.for_each(|list| self.collect_arguments(list, &Alignments::scalar()));
         }
         subscripts
     }
 }
 
-impl Reader<'_, '_> {
+impl ReadCollector<'_, '_> {
     /// Returns the source spelling of an index if it is a named constant.
     fn constant_name(&self, index: &Expression) -> Option<Box<str>> {
         let ExpressionKind::Reference(reference) = &index.kind else { return None };
@@ -412,7 +423,7 @@ impl Reader<'_, '_> {
 }
 
 /// Returns the subscripts of one part of a reference, as CamFort interprets them.
-fn subscripts_on_paper(evaluator: &Evaluator<'_, '_>, part: &Part, class: &PartClass) -> Vec<Subscript> {
+fn paper_subscripts(evaluator: &Evaluator<'_, '_>, part: &Part, class: &PartClass) -> Vec<Subscript> {
     let rank = match class {
         PartClass::Array { rank } => *rank,
         PartClass::Unknown => 0,

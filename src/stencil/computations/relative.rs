@@ -16,12 +16,12 @@ use super::coordinate::{
     AbsoluteIndex, Axis, ClassifiedRead, Coordinate, LeftSide, classify, classify_partly, left_side,
 };
 use super::unit::UnitContext;
-use super::{ArrayAccess, Computation, ConstantNames, Offsets, Reason, RelativeRead, Undescribed};
+use super::{ArrayAccess, Computation, ConstantNames, Offsets, Reason, RelativeRead, UndescribedArray};
 use crate::indices::ValueContext;
 use crate::spec::ComputationKind;
 
 /// Groups the reads that flow to a root assignment by array. The arrays are in the order of their first reads.
-pub(super) fn by_array(root: &Root) -> Vec<(ArrayKey, Vec<&Contribution>)> {
+pub(super) fn group_by_array(root: &Root) -> Vec<(ArrayKey, Vec<&Contribution>)> {
     let mut groups: Vec<(ArrayKey, Vec<&Contribution>)> = Vec::new();
     let mut group_indices: FxHashMap<&ArrayKey, usize> = FxHashMap::default();
     for contribution in &root.contributions {
@@ -42,10 +42,10 @@ pub(super) fn relativise(
     by_array: &[(ArrayKey, Vec<&Contribution>)],
 ) -> Computation {
     let left = left_side(unit, root);
-    let arrays = by_array.iter().map(|(array, contributions)| match mention(unit, root, array.symbol) {
+    let arrays = by_array.iter().map(|(array, contributions)| match unparsed_mention(unit, root, array.symbol) {
         Some(span) => Err(undescribed(contributions, Reason::UnparsedStatementInFlow, span)),
         None if root.is_incomplete => Err(undescribed(contributions, Reason::SearchLimit, contributions[0].read.span)),
-        None => describe(&unit.values, root.position, &left, contributions),
+        None => describe_array(&unit.values, root.position, &left, contributions),
     });
     let arrays = arrays.collect();
     let statement = unit.values.flow.statements[root.position];
@@ -82,7 +82,7 @@ pub(super) fn names_in_unparsed(
 
 /// Returns the span of the first unparsed statement that mentions `symbol` and may define a scalar that flows to the
 /// root.
-fn mention(unit: &UnitContext<'_>, root: &Root, symbol: SymbolId) -> Option<Span> {
+fn unparsed_mention(unit: &UnitContext<'_>, root: &Root, symbol: SymbolId) -> Option<Span> {
     let mentions =
         |position: &FlowPosition| unit.names_in_unparsed.get(position).is_some_and(|symbols| symbols.contains(&symbol));
     let position = root.unparsed.iter().copied().find(mentions)?;
@@ -90,31 +90,31 @@ fn mention(unit: &UnitContext<'_>, root: &Root, symbol: SymbolId) -> Option<Span
     Some(unit.values.tree.statements[id].span)
 }
 
-fn undescribed(contributions: &[&Contribution], reason: Reason, span: Span) -> Undescribed {
+fn undescribed(contributions: &[&Contribution], reason: Reason, span: Span) -> UndescribedArray {
     let first = &contributions[0].read;
-    Undescribed::new(first.array.clone(), first.spelling.clone(), reason, span)
+    UndescribedArray::new(first.array.clone(), first.spelling.clone(), reason, span)
 }
 
 /// Describes the reads of one array.
-fn describe(
+fn describe_array(
     values: &ValueContext<'_>,
     root: FlowPosition,
     left: &LeftSide,
     contributions: &[&Contribution],
-) -> Result<ArrayAccess, Undescribed> {
+) -> Result<ArrayAccess, UndescribedArray> {
     let first = &contributions[0].read;
-    if !first.declared {
+    if !first.is_known_array {
         return Err(undescribed(contributions, Reason::UndeclaredArray, first.span));
     }
     if let Some(contribution) = contributions.iter().find(|contribution| contribution.is_passed_to_unknown) {
         return Err(undescribed(contributions, Reason::ProcedureInFlow, contribution.read.span));
     }
     match classify(values, root, contributions) {
-        Ok(classified) => related(left, contributions, classified, values.paper),
+        Ok(classified) => relative_access(left, contributions, classified, values.paper_mode),
         Err((reason, span)) => {
-            let partly = if values.paper { None } else { classify_partly(values, root, contributions) };
+            let partly = if values.paper_mode { None } else { classify_partly(values, root, contributions) };
             let mut undescribed = undescribed(contributions, reason, span);
-            match partly.map(|classified| related(left, contributions, classified, false)) {
+            match partly.map(|classified| relative_access(left, contributions, classified, false)) {
                 Some(Ok(access)) => undescribed.partial = Some(Box::new(ArrayAccess { is_partial: true, ..access })),
                 Some(Err(failure)) => undescribed.partly_classified = failure.classified.into(),
                 None => {}
@@ -126,16 +126,16 @@ fn describe(
 
 /// Makes the classified reads of one array relative to the left side, or returns the reason why they cannot be
 /// described.
-fn related(
+fn relative_access(
     left: &LeftSide,
     contributions: &[&Contribution],
     classified: Vec<ClassifiedRead>,
     paper: bool,
-) -> Result<ArrayAccess, Undescribed> {
+) -> Result<ArrayAccess, UndescribedArray> {
     let first = &contributions[0].read;
     match relate(left, &classified, paper) {
         Ok(relation) => Ok(ArrayAccess::new(first.array.clone(), first.spelling.clone(), relation, classified)),
-        Err((reason, span)) => Err(Undescribed { classified, ..undescribed(contributions, reason, span) }),
+        Err((reason, span)) => Err(UndescribedArray { classified, ..undescribed(contributions, reason, span) }),
     }
 }
 
@@ -151,7 +151,7 @@ pub struct RelativeReads {
     pub read_once: bool,
     /// For each array dimension, the dimension of the assignment's left side (from 1) whose loop variable it uses by
     /// default.
-    pub usual: Vec<Option<usize>>,
+    pub default_dimensions: Vec<Option<usize>>,
     /// The names of the fixed indices.
     pub constant_names: ConstantNames,
 }
@@ -167,7 +167,9 @@ pub fn relate(left: &LeftSide, classified: &[ClassifiedRead], paper: bool) -> Re
     let is_offset = |coordinate: &Coordinate| match coordinate {
         Coordinate::Relative(..) => true,
         // The index may have been measured from an origin that is not a DO variable.
-        Coordinate::Absolute(index) => index.place.is_some_and(|code| DecodedIndex::decode(code).direction().is_some()),
+        Coordinate::Absolute(index) => {
+            index.encoded.is_some_and(|code| DecodedIndex::decode(code).direction().is_some())
+        }
     };
     if !classified.iter().flat_map(|read| &read.coordinates).any(is_offset) {
         return Err((Reason::AbsoluteOnly, first));
@@ -176,14 +178,14 @@ pub fn relate(left: &LeftSide, classified: &[ClassifiedRead], paper: bool) -> Re
         return Err(problem);
     }
     let frame = match paper {
-        true => ReferenceFrame::on_paper(left, classified),
+        true => ReferenceFrame::for_paper(left, classified),
         false => ReferenceFrame::new(left, classified),
     };
     let frame = frame.map_err(|span| (Reason::InconsistentInductionVariables, span))?;
     let mut reads: Vec<RelativeRead> = Vec::with_capacity(classified.len());
     let mut seen_reads: FxHashSet<RelativeRead> = FxHashSet::default();
     for ClassifiedRead { coordinates, span, statement, .. } in classified {
-        let codes = coordinates.iter().enumerate().map(|(dimension, coordinate)| frame.place(dimension, coordinate));
+        let codes = coordinates.iter().enumerate().map(|(dimension, coordinate)| frame.encode(dimension, coordinate));
         let offsets: Option<Offsets> = codes.collect();
         let offsets = offsets.ok_or((Reason::NonNeighbourIndex, *span))?;
         let read = RelativeRead { offsets, span: *span, statement: *statement };
@@ -194,8 +196,8 @@ pub fn relate(left: &LeftSide, classified: &[ClassifiedRead], paper: bool) -> Re
     Ok(RelativeReads {
         kind: left.kind,
         reads,
-        read_once: !is_repeated(classified),
-        usual: frame.usual,
+        read_once: !has_repeated_read(classified),
+        default_dimensions: frame.default_dimensions,
         constant_names: constant_names(classified),
     })
 }
@@ -206,7 +208,7 @@ struct ReferenceFrame<'l> {
     left: &'l LeftSide,
     /// For each array dimension, the dimension of the assignment's left side (from 1) whose loop variable it uses by
     /// default.
-    usual: Vec<Option<usize>>,
+    default_dimensions: Vec<Option<usize>>,
     paper: bool,
 }
 
@@ -228,14 +230,18 @@ impl<'l> ReferenceFrame<'l> {
             })
         };
         if classified.iter().all(|read| read.is_factor) {
-            return Ok(ReferenceFrame { left, usual: of_factor(left, classified, rank), paper: false });
+            return Ok(ReferenceFrame {
+                left,
+                default_dimensions: factor_dimensions(left, classified, rank),
+                paper: false,
+            });
         }
         let mut relative = left.subscripts.iter().zip(1..).filter_map(|(axis, dimension)| axis.map(|_| dimension));
         let mut default_axes = vec![None; rank];
         for dimension in (0..rank).filter(is_counted) {
             default_axes[dimension] = relative.next();
         }
-        Ok(ReferenceFrame { left, usual: default_axes, paper: false })
+        Ok(ReferenceFrame { left, default_dimensions: default_axes, paper: false })
     }
 
     /// Builds the frame as CamFort does. In each dimension all reads must use the same variable, and the variables must
@@ -244,26 +250,26 @@ impl<'l> ReferenceFrame<'l> {
     /// # Errors
     ///
     /// The offending read.
-    fn on_paper(left: &'l LeftSide, classified: &[ClassifiedRead]) -> Result<Self, Span> {
+    fn for_paper(left: &'l LeftSide, classified: &[ClassifiedRead]) -> Result<Self, Span> {
         let axes = axes_of(classified, |_| true)?;
         let default_axes = vec![None; axes.len()];
         let axes: BTreeSet<Axis> = axes.into_iter().flatten().collect();
         let on_left: BTreeSet<Axis> = left.axes.keys().copied().collect();
         match axes.is_subset(&on_left) || axes.is_superset(&on_left) {
-            true => Ok(ReferenceFrame { left, usual: default_axes, paper: true }),
+            true => Ok(ReferenceFrame { left, default_dimensions: default_axes, paper: true }),
             false => Err(classified.first().map_or(Span::new(0, 0), |read| read.span)),
         }
     }
 
     /// Encodes a classified subscript as an integer, relative to the left side. Returns `Some(None)` if the subscript
     /// is unconstrained, and `None` if it cannot be encoded.
-    fn place(&self, dimension: usize, coordinate: &Coordinate) -> Option<Option<i64>> {
+    fn encode(&self, dimension: usize, coordinate: &Coordinate) -> Option<Option<i64>> {
         match coordinate {
             Coordinate::Absolute(_) if self.paper => Some(None),
-            Coordinate::Absolute(index) => Some(index.place),
+            Coordinate::Absolute(index) => Some(index.encoded),
             Coordinate::Relative(axis, offset) => {
                 let offset = offset.checked_sub(self.left.origin(*axis))?;
-                DecodedIndex::Offset(self.direction(dimension, *axis), offset).code().map(Some)
+                DecodedIndex::Offset(self.direction(dimension, *axis), offset).encode().map(Some)
             }
         }
     }
@@ -276,7 +282,7 @@ impl<'l> ReferenceFrame<'l> {
         }
         let left_axis = |dimension: usize| self.left.subscripts.get(dimension - 1).copied().flatten();
         match self.left.subscripts.iter().position(|candidate| *candidate == Some(axis)) {
-            _ if self.usual[dimension].and_then(left_axis) == Some(axis) => Direction::Usual,
+            _ if self.default_dimensions[dimension].and_then(left_axis) == Some(axis) => Direction::Usual,
             Some(index) => Direction::Along(index + 1),
             None => Direction::Free,
         }
@@ -285,7 +291,7 @@ impl<'l> ReferenceFrame<'l> {
 
 /// For each dimension of a matrix product's factor, returns the dimension of the left side (from 1) that has the same
 /// axis. The result determines the default loop variable of each dimension.
-fn of_factor(left: &LeftSide, classified: &[ClassifiedRead], rank: usize) -> Vec<Option<usize>> {
+fn factor_dimensions(left: &LeftSide, classified: &[ClassifiedRead], rank: usize) -> Vec<Option<usize>> {
     let axis_in = |dimension: usize| classified.iter().find_map(|read| read.coordinates[dimension].axis());
     let left_dimension =
         |axis: Axis| left.subscripts.iter().position(|candidate| *candidate == Some(axis)).map(|index| index + 1);
@@ -315,7 +321,7 @@ fn axes_of(classified: &[ClassifiedRead], counts: impl Fn(Axis) -> bool) -> Resu
 
 /// Returns the indices of the reads in the form that specifications describe. A dimension in which every read has a
 /// fixed index becomes unconstrained, unless `is_retained` accepts its zero-based number.
-pub fn spoken(reads: &[RelativeRead], is_retained: impl Fn(usize) -> bool) -> Vec<Offsets> {
+pub fn specifiable_offsets(reads: &[RelativeRead], is_retained: impl Fn(usize) -> bool) -> Vec<Offsets> {
     let is_fixed = |code: i64| (ANY_FIXED.0..=ANY_FIXED.1).contains(&code);
     let rank = reads.first().map_or(0, |read| read.offsets.len());
     let is_silent = |dimension: &usize| {
@@ -333,7 +339,7 @@ pub fn spoken(reads: &[RelativeRead], is_retained: impl Fn(usize) -> bool) -> Ve
 
 /// Converts a read to the paper's model, which ignores which loop variable an offset is relative to, and treats fixed
 /// indices as unconstrained.
-pub fn on_paper(offsets: &Offsets) -> Offsets {
+pub fn to_paper_model(offsets: &Offsets) -> Offsets {
     offsets.iter().map(|&code| DecodedIndex::decode(code?).offset()).collect()
 }
 
@@ -343,7 +349,7 @@ fn constant_names(classified: &[ClassifiedRead]) -> ConstantNames {
     let mut names = ConstantNames::new();
     for read in classified {
         for (dimension, (coordinate, subscript)) in read.coordinates.iter().zip(&read.subscripts).enumerate() {
-            if let (Coordinate::Absolute(AbsoluteIndex { place: Some(code), .. }), Some(name)) =
+            if let (Coordinate::Absolute(AbsoluteIndex { encoded: Some(code), .. }), Some(name)) =
                 (coordinate, &subscript.constant_name)
             {
                 names.entry((dimension, *code)).or_insert_with(|| name.clone());
@@ -354,7 +360,7 @@ fn constant_names(classified: &[ClassifiedRead]) -> ConstantNames {
 }
 
 /// Returns whether two separate references have the same subscripts after normalisation.
-fn is_repeated(classified: &[ClassifiedRead]) -> bool {
+fn has_repeated_read(classified: &[ClassifiedRead]) -> bool {
     let mut first_references: BTreeMap<&[Coordinate], (Span, u32)> = BTreeMap::new();
     let identity = |read: &ClassifiedRead| (read.span, read.ordinal);
     classified.len() > 1

@@ -18,9 +18,9 @@ use crate::indices::{Index, ValueContext};
 
 /// The assignments to describe in addition to the computation roots.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Further<'a> {
+pub(super) enum ExtraAssignments<'a> {
     /// The assignments at these positions, whether or not arrays flow to them.
-    Wanted(&'a BTreeSet<FlowPosition>),
+    Requested(&'a BTreeSet<FlowPosition>),
     /// The assignments whose array reads have no induction variable (paper, section 2.1).
     FixedReads,
 }
@@ -29,9 +29,9 @@ impl UnitContext<'_> {
     /// Calls `describe` on each computation root and on each assignment that `selection` selects, in source order, and
     /// returns the results with the positions of the roots and of their parts. The `Root` values are not retained,
     /// because they can be large.
-    pub(super) fn roots<T>(
+    pub(super) fn describe_roots<T>(
         &self,
-        selection: Further<'_>,
+        selection: ExtraAssignments<'_>,
         mut describe: impl FnMut(&Root) -> T,
     ) -> (Vec<T>, FixedBitSet) {
         let flow = self.values.flow;
@@ -59,7 +59,7 @@ impl UnitContext<'_> {
                 if root.contributions.iter().any(|contribution| root.is_incomplete || is_relative(contribution)) {
                     part_of_a_root.extend(absorbed_indices);
                     roots.insert(position, describe(&root));
-                } else if matches!(selection, Further::FixedReads)
+                } else if matches!(selection, ExtraAssignments::FixedReads)
                     && !root.contributions.is_empty()
                     && !part_of_another.contains(position.index())
                 {
@@ -76,7 +76,7 @@ impl UnitContext<'_> {
             .for_each(|position| try_as_root(&mut search, &mut part_of_a_root, position));
         // With cyclic flow, a statement may be visited before the root that it is part of.
         non_roots.retain(|&position, _| !part_of_a_root.contains(position.index()));
-        if let Further::Wanted(specified_positions) = selection {
+        if let ExtraAssignments::Requested(specified_positions) = selection {
             let remaining_positions = specified_positions.iter().filter(|position| !roots.contains_key(position));
             for &position in remaining_positions.filter(|&&position| self.values.assignment(position).is_some()) {
                 let (non_root, _) = search.contributions(position);
@@ -137,7 +137,7 @@ impl UnitContext<'_> {
             .effects
             .definitions_at(position)
             .iter()
-            .any(|definition| definition.kind == DefinitionKind::Assigned)
+            .any(|definition| definition.kind == DefinitionKind::Assignment)
     }
 
     /// Returns whether an assignment stores a literal and nothing flows into its subscripts, as in `a(1:n, j) = 0`.
@@ -147,7 +147,7 @@ impl UnitContext<'_> {
         let ValueContext { resolved, flow, .. } = self.values;
         let has_no_inflow = |index: usize| {
             let symbol = flow.effects.variables.symbol(flow.effects.uses[index].variable);
-            flow.values.of_use[index].is_none() || self.values.is_counted(position, symbol)
+            flow.values.value_by_use[index].is_none() || self.values.is_loop_counter(position, symbol)
         };
         let mut reads_nothing = flow.uses_at(position).all(has_no_inflow);
         walk_indices(target, &mut |index| {
@@ -160,7 +160,7 @@ impl UnitContext<'_> {
 
     /// Returns whether the assignment at a position defines a section or a whole array.
     fn is_array_valued(&self, position: FlowPosition) -> bool {
-        !self.values.paper
+        !self.values.paper_mode
             && self
                 .values
                 .assignment(position)
@@ -177,7 +177,7 @@ impl UnitContext<'_> {
             SubscriptKind::Index(values) | SubscriptKind::Window(values) => {
                 values.iter().flat_map(Index::variables).any(is_counted)
             }
-            SubscriptKind::Aligned { .. } => !self.values.paper,
+            SubscriptKind::Aligned { .. } => !self.values.paper_mode,
             SubscriptKind::Unaligned(_) => true,
             SubscriptKind::Other(_) => false,
         })

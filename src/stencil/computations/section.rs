@@ -1,6 +1,6 @@
 //! Array sections: their first element, and their offset from the left side.
 
-use camfort_semantics::flow::canonical;
+use camfort_semantics::flow::canonical_symbol;
 use camfort_semantics::names::{ExpressionContext, PartClass, Shape};
 use camfort_source::Span;
 use camfort_syntax::visit::walk_subexpressions;
@@ -9,17 +9,17 @@ use smallvec::SmallVec;
 
 use super::Reason;
 use super::alignment::Alignment;
-use super::dimension::{DimensionKind, ReferenceDimension, Start};
-use super::reader::Reader;
+use super::dimension::{DimensionKind, ReferenceDimension, SectionStart};
+use super::reader::ReadCollector;
 use super::subscript::SubscriptKind;
 use crate::indices::{
-    Bindings, Bounded, BoundedKey, Evaluator, Index, IndexAtom, LowerBound, OpaqueDependencies, OpaqueKey,
+    Bindings, Evaluator, Index, IndexAtom, LowerBound, OpaqueDependencies, OpaqueKey, TrackedArray, TrackedArrayKey,
 };
 
 /// The maximum length of an array section that is expanded into individual reads.
-const WINDOW: i64 = 64;
+const MAX_WINDOW_LENGTH: i64 = 64;
 
-impl Reader<'_, '_> {
+impl ReadCollector<'_, '_> {
     /// Returns the array dimensions of all parts of a reference, in order. The parts must already be classified.
     pub(super) fn dimensions<'e>(
         &self,
@@ -27,7 +27,7 @@ impl Reader<'_, '_> {
         classes: &[PartClass],
     ) -> SmallVec<[ReferenceDimension<'e>; 4]> {
         let context = self.context();
-        let shapes = context.resolved.shapes(context.tree, context.statement, reference);
+        let shapes = context.resolved.part_shapes(context.tree, context.statement, reference);
         let mut dimensions = SmallVec::new();
         for (part_index, ((part, class), shape)) in reference.parts.iter().zip(classes).zip(shapes).enumerate() {
             let rank = match class {
@@ -41,7 +41,7 @@ impl Reader<'_, '_> {
                 | PartClass::StructureConstructor
                 | PartClass::Constant => continue,
             };
-            let default_start = |dimension| self.whole(reference, part_index, shape, dimension);
+            let default_start = |dimension| self.default_start(reference, part_index, shape, dimension);
             let Some(list) = part.lists.first() else {
                 let whole_section = |dimension| DimensionKind::Section(default_start(dimension), None);
                 let span = part.name.span;
@@ -53,7 +53,7 @@ impl Reader<'_, '_> {
             for (dimension, item) in list.items.iter().enumerate() {
                 let kind = match &item.value {
                     ArgumentValue::Section(section) if rank.is_some() => {
-                        DimensionKind::Section(self.start(section, default_start(dimension)), Some(section))
+                        DimensionKind::Section(self.section_start(section, default_start(dimension)), Some(section))
                     }
                     ArgumentValue::Expression(index) if rank.is_some() && context.is_array(index) => {
                         DimensionKind::Vector(index)
@@ -72,43 +72,59 @@ impl Reader<'_, '_> {
 
     /// Returns the first index and stride of each array section in a reference, in order. The list is empty if the
     /// reference is not an array.
-    pub(super) fn sections(&self, reference: &Reference) -> Vec<Start> {
+    pub(super) fn section_starts(&self, reference: &Reference) -> Vec<SectionStart> {
         let context = self.context();
         let classes = context.resolved.classify(context.tree, context.statement, reference);
         let start = |dimension: ReferenceDimension<'_>| match dimension.kind {
             DimensionKind::Section(start, _) => Some(start),
-            DimensionKind::Vector(_) => Some(Start { lower: None, is_whole: false, is_open: false, stride: None }),
+            DimensionKind::Vector(_) => Some(SectionStart {
+                lower: None,
+                is_lower_omitted: false,
+                has_unknown_lower_bound: false,
+                stride: None,
+            }),
             DimensionKind::Index(_) | DimensionKind::Unknown(_) => None,
         };
         self.dimensions(reference, &classes).into_iter().filter_map(start).collect()
     }
 
-    fn start(&self, section: &Section, default_start: Start) -> Start {
+    fn section_start(&self, section: &Section, default_start: SectionStart) -> SectionStart {
         let explicit_lower = section.lower.as_ref().map(|lower| self.evaluator.evaluate(lower));
         let stride = section.stride.as_ref().map(|stride| self.evaluator.evaluate(stride));
         let stride = stride.filter(|stride| !is_one(stride.as_slice()));
         let is_forward = |step: &Vec<Index>| matches!(step.as_slice(), [value] if value.form.as_constant().is_some_and(|step| step > 0));
         match (explicit_lower, &stride) {
-            (Some(lower), _) => Start { lower: Some(lower), is_whole: false, is_open: false, stride },
-            // A section with only an upper bound is not aligned with whole dimensions.
-            (None, None) if section.upper.is_some() => {
-                Start { is_whole: default_start.is_whole && !default_start.is_open, ..default_start }
+            (Some(lower), _) => {
+                SectionStart { lower: Some(lower), is_lower_omitted: false, has_unknown_lower_bound: false, stride }
             }
+            // A section with only an upper bound is not aligned with whole dimensions.
+            (None, None) if section.upper.is_some() => SectionStart {
+                is_lower_omitted: default_start.is_lower_omitted && !default_start.has_unknown_lower_bound,
+                ..default_start
+            },
             (None, None) => default_start,
-            (None, Some(step)) if is_forward(step) => Start { stride, ..default_start },
+            (None, Some(step)) if is_forward(step) => SectionStart { stride, ..default_start },
             // It may begin at the upper bound.
-            (None, Some(_)) => Start { lower: None, is_whole: false, is_open: false, stride },
+            (None, Some(_)) => {
+                SectionStart { lower: None, is_lower_omitted: false, has_unknown_lower_bound: false, stride }
+            }
         }
     }
 
     /// Returns the lower bound of a dimension for which no lower bound is written, as in `a` or `a(:)`. `part_index` is the
     /// index of the array among the parts of the reference.
-    fn whole(&self, reference: &Reference, part_index: usize, shape: Option<&Shape>, dimension: usize) -> Start {
-        let bounds = self.evaluator.values.bounds;
-        let start = |lower, is_whole_dimension, is_open| Start {
+    fn default_start(
+        &self,
+        reference: &Reference,
+        part_index: usize,
+        shape: Option<&Shape>,
+        dimension: usize,
+    ) -> SectionStart {
+        let bounds = self.evaluator.values.lower_bounds;
+        let start = |lower, is_whole_dimension, is_open| SectionStart {
             lower: Some(vec![lower]),
-            is_whole: is_whole_dimension,
-            is_open,
+            is_lower_omitted: is_whole_dimension,
+            has_unknown_lower_bound: is_open,
             stride: None,
         };
         let declared = shape.and_then(|shape| shape.bounds.get(dimension)).and_then(|bounds| bounds.lower);
@@ -117,30 +133,32 @@ impl Reader<'_, '_> {
         }
         let parts = || Reference { parts: reference.parts[..=part_index].iter().cloned().collect() };
         let array = match part_index + 1 == reference.parts.len() {
-            true => Bounded::new(self.context(), reference),
-            false => Bounded::new(self.context(), &parts()),
+            true => TrackedArray::new(self.context(), reference),
+            false => TrackedArray::new(self.context(), &parts()),
         };
-        let Some(array) = array else { return Start { lower: None, is_whole: true, is_open: true, stride: None } };
+        let Some(array) = array else {
+            return SectionStart { lower: None, is_lower_omitted: true, has_unknown_lower_bound: true, stride: None };
+        };
         let lower = bounds.lower_bound(&array, dimension);
-        if let (LowerBound::Named { is_open: true, .. }, BoundedKey::Array(key)) = (&lower, &array.key)
+        if let (LowerBound::Symbolic { is_undetermined: true, .. }, TrackedArrayKey::Array(key)) = (&lower, &array.key)
             && key.components.is_empty()
-            && let Some((statement, declared)) = bounds.declared(key.symbol, dimension)
+            && let Some((statement, declared)) = bounds.declared_bound(key.symbol, dimension)
         {
             // Use a symbol for the bound if its value on entry to the unit is unknown.
-            return match self.at_entry(statement, declared) {
+            return match self.bound_on_entry(statement, declared) {
                 Some(declared) => start(declared, true, false),
-                None => start(lower.index(), false, false),
+                None => start(lower.to_index(), false, false),
             };
         }
         match &lower {
-            LowerBound::Known(_) => start(lower.index(), true, false),
-            LowerBound::Named { is_open, .. } => start(lower.index(), *is_open, *is_open),
+            LowerBound::Known(_) => start(lower.to_index(), true, false),
+            LowerBound::Symbolic { is_undetermined: is_open, .. } => start(lower.to_index(), *is_open, *is_open),
         }
     }
 
     /// Returns the value of a declared bound on entry to the declaring unit. The variables in the bound keep their
     /// values from that time, even if they change later or belong to another unit.
-    fn at_entry(&self, statement: StatementId, bound: &Expression) -> Option<Index> {
+    fn bound_on_entry(&self, statement: StatementId, bound: &Expression) -> Option<Index> {
         let context = ExpressionContext { statement, ..self.context() };
         let values = self.evaluator.values;
         let unit = *context.tree.unit_of.get(statement)?;
@@ -153,7 +171,7 @@ impl Reader<'_, '_> {
             else {
                 return;
             };
-            let symbol = canonical(context.resolved, symbol);
+            let symbol = canonical_symbol(context.resolved, symbol);
             if unit != Some(values.flow.unit) || values.changes_in_unit(symbol) {
                 let key = OpaqueKey::OnEntry(symbol, unit);
                 entry_atoms.push(IndexAtom::Opaque(key.clone().into()));
@@ -168,34 +186,34 @@ impl Reader<'_, '_> {
     }
 
     /// Converts an array section to a subscript, given its alignment with the left side.
-    pub(super) fn section(
+    pub(super) fn section_subscript(
         &self,
         triplet: Option<&Section>,
-        start: &Start,
+        start: &SectionStart,
         alignment: &Alignment,
         span: Span,
     ) -> SubscriptKind {
         match alignment {
             Alignment::Aligned { axis, shift } => {
                 let offset = match (self.axes.get(*axis), shift) {
-                    (Some(left), Ok(shift)) => self.offset(left, start, *shift),
+                    (Some(left), Ok(shift)) => self.section_offset(left, start, *shift),
                     (_, Err(reason)) => Err(*reason),
                     (None, _) => Err(Reason::NonNeighbourIndex),
                 };
                 SubscriptKind::Aligned { axis: *axis as u32, offset }
             }
-            Alignment::Reduced | Alignment::Unclear(_) if start.stride.is_some() => {
+            Alignment::Reduced | Alignment::Unknown(_) if start.stride.is_some() => {
                 SubscriptKind::Other(Reason::StridedSection)
             }
-            Alignment::Reduced => self.run_over(triplet, start, span),
-            Alignment::Unclear(reason) if self.axes.is_empty() => SubscriptKind::Other(*reason),
-            Alignment::Unclear(reason) => SubscriptKind::Unaligned(*reason),
+            Alignment::Reduced => self.reduced_subscript(triplet, start, span),
+            Alignment::Unknown(reason) if self.axes.is_empty() => SubscriptKind::Other(*reason),
+            Alignment::Unknown(reason) => SubscriptKind::Unaligned(*reason),
         }
     }
 
     /// Returns the constant offset between the section `read` and the section `left` on the left side, such as 1 for
     /// `b(1:n) = a(2:n+1)`. `read` is first shifted by `shift` elements.
-    fn offset(&self, left: &Start, read: &Start, shift: i64) -> Result<i64, Reason> {
+    fn section_offset(&self, left: &SectionStart, read: &SectionStart, shift: i64) -> Result<i64, Reason> {
         let single = |values: &Vec<Index>| match values.as_slice() {
             [value] => Ok(value.clone()),
             _ => Err(Reason::LoopVaryingIndex),
@@ -212,12 +230,14 @@ impl Reader<'_, '_> {
         };
         let displacement = shift.checked_mul(step).ok_or(Reason::NonNeighbourIndex)?;
         // Unknown lower bounds are assumed to be equal if both dimensions are whole, and otherwise to be 1.
-        let is_usual = |start: &Start| start.is_whole && (start.is_open || start.lower.as_deref().is_some_and(is_one));
+        let is_usual = |start: &SectionStart| {
+            start.is_lower_omitted && (start.has_unknown_lower_bound || start.lower.as_deref().is_some_and(is_one))
+        };
         let are_usual = is_usual(left) && is_usual(read);
         let (Some(from), Some(to)) = (&left.lower, &read.lower) else {
             return if are_usual { Ok(displacement) } else { Err(Reason::SymbolicOffset) };
         };
-        let difference = single(to)?.plus(&single(from)?, -1).ok_or(Reason::NonNeighbourIndex)?;
+        let difference = single(to)?.plus_scaled(&single(from)?, -1).ok_or(Reason::NonNeighbourIndex)?;
         match difference.form.as_constant() {
             Some(offset) => return offset.checked_add(displacement).ok_or(Reason::NonNeighbourIndex),
             None if are_usual => return Ok(displacement),
@@ -225,7 +245,7 @@ impl Reader<'_, '_> {
         }
         let moves = difference.variables().any(|symbol| {
             let values = self.evaluator.values;
-            values.is_counted(self.evaluator.position, symbol)
+            values.is_loop_counter(self.evaluator.position, symbol)
         });
         Err(if difference.inside.indirect {
             Reason::IndirectIndex
@@ -238,20 +258,20 @@ impl Reader<'_, '_> {
 
     /// Classifies a section whose elements are all read. A short section of known length is expanded into its indices,
     /// and any other section becomes an unknown fixed index.
-    fn run_over(&self, triplet: Option<&Section>, start: &Start, span: Span) -> SubscriptKind {
+    fn reduced_subscript(&self, triplet: Option<&Section>, start: &SectionStart, span: Span) -> SubscriptKind {
         let context = self.context();
-        let lower = start.lower.as_deref().filter(|_| !start.is_whole);
+        let lower = start.lower.as_deref().filter(|_| !start.is_lower_omitted);
         let upper = triplet.and_then(|section| section.upper.as_ref()).map(|upper| self.evaluator.evaluate(upper));
         let mut dependencies = OpaqueDependencies { runs_over: true, ..OpaqueDependencies::default() };
         for bound in lower.into_iter().flatten().chain(upper.iter().flatten()) {
             dependencies.variables.extend(bound.variables());
             dependencies.add(&bound.inside);
         }
-        let moves = dependencies.variables.iter().any(|&symbol| self.evaluator.counts(symbol));
+        let moves = dependencies.variables.iter().any(|&symbol| self.evaluator.is_loop_counter(symbol));
         if moves
             && start.stride.is_none()
             && let (Some([lower]), Some([upper])) = (lower, upper.as_deref())
-            && let Some(elements) = elements(lower, upper)
+            && let Some(elements) = index_range(lower, upper)
         {
             return SubscriptKind::Window(elements);
         }
@@ -265,10 +285,10 @@ pub(super) fn is_one(values: &[Index]) -> bool {
 }
 
 /// Returns every index from `lower` to `upper`, or `None` unless the two bounds differ by a constant.
-fn elements(lower: &Index, upper: &Index) -> Option<Vec<Index>> {
-    let last = upper.plus(lower, -1)?.form.as_constant()?;
-    if !(0..WINDOW).contains(&last) {
+fn index_range(lower: &Index, upper: &Index) -> Option<Vec<Index>> {
+    let last = upper.plus_scaled(lower, -1)?.form.as_constant()?;
+    if !(0..MAX_WINDOW_LENGTH).contains(&last) {
         return None;
     }
-    (0..=last).map(|step| lower.plus(&Index::constant(step), 1)).collect()
+    (0..=last).map(|step| lower.plus_scaled(&Index::constant(step), 1)).collect()
 }

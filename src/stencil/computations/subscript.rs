@@ -20,13 +20,13 @@ pub struct Subscript {
     /// The spelling of the subscript, if it is a named constant.
     pub constant_name: Option<Box<str>>,
     /// The name and the number, if the subscript is written as their sum: `m` and -1 for `m-1`.
-    pub scalar: Option<(Name, i64)>,
+    pub name_with_offset: Option<(Name, i64)>,
 }
 
 impl Subscript {
     /// Creates a subscript that is not a named constant.
     pub fn new(kind: SubscriptKind, span: Span) -> Self {
-        Subscript { kind, span, constant_name: None, scalar: None }
+        Subscript { kind, span, constant_name: None, name_with_offset: None }
     }
 }
 
@@ -67,7 +67,7 @@ pub struct ArrayReference {
     /// The subscripts of all parts of the reference, in order: `i`, `j` for `a(i)%b(j)`.
     pub subscripts: Vec<Subscript>,
     /// Whether the name is known to be an array, and so cannot be a function.
-    pub declared: bool,
+    pub is_known_array: bool,
     /// Whether the array is passed to a procedure that may read any of its elements.
     pub is_passed_to_unknown: bool,
     /// Whether the array is a factor of a matrix product, whose dimensions correspond to those of the result by
@@ -94,7 +94,7 @@ pub(super) fn spelling(context: ExpressionContext<'_>, parts: &[Part]) -> String
 /// not preserve letter case.
 fn declared_spelling<'t>(context: ExpressionContext<'t>, name: Name) -> Option<Cow<'t, str>> {
     let symbol = context.resolved.symbol(context.resolved.symbol_at(context.statement, name)?);
-    let source_name = context.tree.source.texts.bytes(symbol.declared?);
+    let source_name = context.tree.source.texts.bytes(symbol.declaration_span?);
     source_name
         .eq_ignore_ascii_case(context.tree.names.text(name).as_bytes())
         .then(|| String::from_utf8_lossy(source_name))

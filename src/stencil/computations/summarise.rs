@@ -14,8 +14,8 @@ use rustc_hash::FxHashSet;
 
 use super::contribution::{Contribution, Root};
 use super::function::{
-    FileFunctions, FunctionArray, FunctionDummy, FunctionIndex, FunctionRead, FunctionReads, FunctionSubscript,
-    Functions, Library, OutputArgument, SubroutineReads, leading_extents,
+    FileReadSummaries, FunctionArray, FunctionDummy, FunctionIndex, FunctionRead, FunctionReads, FunctionSubscript,
+    OutputArgument, ReadSummaries, SubroutineReads, SummaryLibrary, leading_extents,
 };
 use super::search::FlowSearch;
 use super::subscript::SubscriptKind;
@@ -26,17 +26,22 @@ use crate::indices::{Index, IndexAtom, IndexSum, ScalarMemo, ValueContext};
 /// The maximum number of reads in a summary.
 const READS: usize = 256;
 
-impl<'t> Functions<'t> {
+impl<'t> ReadSummaries<'t> {
     /// Returns the reads of a function of this file.
-    pub(super) fn summary(&self, unit: UnitId) -> Option<Arc<FunctionReads>> {
-        self.summaries.get(unit, &None, |unit| self.references(unit), |unit, _| self.summarise(unit).map(Arc::new))
+    pub(super) fn function_summary(&self, unit: UnitId) -> Option<Arc<FunctionReads>> {
+        self.function_summaries.get(
+            unit,
+            &None,
+            |unit| self.summary_dependencies(unit),
+            |unit, _| self.summarise_function(unit).map(Arc::new),
+        )
     }
 
     /// Returns the functions of this file on which a function's summary may depend.
-    fn references(&self, unit: UnitId) -> Dependencies<UnitId, Option<Arc<FunctionReads>>> {
+    fn summary_dependencies(&self, unit: UnitId) -> Dependencies<UnitId, Option<Arc<FunctionReads>>> {
         match self.procedures.function(unit) {
             Some(function) if self.procedures.may_be_without_side_effects(function, unit) => {
-                Dependencies::To(self.procedures.referenced_procedures(unit))
+                Dependencies::Keys(self.procedures.referenced_procedures(unit))
             }
             _ => Dependencies::None(None),
         }
@@ -46,11 +51,11 @@ impl<'t> Functions<'t> {
     pub(super) fn subroutine_summary(&self, unit: UnitId) -> Option<Arc<SubroutineReads>> {
         let references = |unit: UnitId| match self.procedures.subprogram(unit) {
             Some(_) if self.procedures.function(unit).is_none() && !self.has_entry(unit) => {
-                Dependencies::To(self.procedures.referenced_procedures(unit))
+                Dependencies::Keys(self.procedures.referenced_procedures(unit))
             }
             _ => Dependencies::None(None),
         };
-        self.of_subroutines.get(unit, &None, references, |unit, _| self.summarise_subroutine(unit).map(Arc::new))
+        self.subroutine_summaries.get(unit, &None, references, |unit, _| self.summarise_subroutine(unit).map(Arc::new))
     }
 
     fn has_entry(&self, unit: UnitId) -> bool {
@@ -71,26 +76,27 @@ impl<'t> Functions<'t> {
 
     /// Returns the variable definitions and uses in a procedure that is being summarised. Functions that are pure or
     /// have a summary are assumed to have no side effects.
-    fn effects_of(&self, unit: UnitId) -> Effects {
+    fn effects_using_summaries(&self, unit: UnitId) -> Effects {
         // A function with a summary has no side effects.
-        self.effects_knowing(unit, &|symbol| self.procedures.is_pure(symbol) || self.reads_of(symbol).is_some())
+        self.effects_assuming(unit, &|symbol| self.procedures.is_pure(symbol) || self.function_reads(symbol).is_some())
     }
 
     /// Returns the variable definitions and uses in a unit's statements. Only pure functions are assumed to have no
     /// side effects.
-    pub(super) fn effects(&self, unit: UnitId) -> Effects {
-        self.effects_knowing(unit, &|symbol| self.procedures.is_pure(symbol))
+    pub(super) fn conservative_effects(&self, unit: UnitId) -> Effects {
+        self.effects_assuming(unit, &|symbol| self.procedures.is_pure(symbol))
     }
 
-    fn effects_knowing(&self, unit: UnitId, changes_nothing: &dyn Fn(SymbolId) -> bool) -> Effects {
-        let known_procedures = KnownProcedures { changes_nothing, arguments: &|symbol| self.argument_effects(symbol) };
-        self.procedures.with_nonlocal_effects(unit, self.procedures.effects_knowing(unit, &known_procedures))
+    fn effects_assuming(&self, unit: UnitId, changes_nothing: &dyn Fn(SymbolId) -> bool) -> Effects {
+        let known_procedures =
+            KnownProcedures { changes_nothing, argument_effects: &|symbol| self.argument_effects(symbol) };
+        self.procedures.with_nonlocal_effects(unit, self.procedures.effects_with_known_callees(unit, &known_procedures))
     }
 
     /// Returns how a subroutine of this file affects its arguments. Returns `None` if its declarations already specify
     /// the effect on every scalar argument.
     fn argument_effects(&self, symbol: SymbolId) -> Option<ArgumentEffects> {
-        let ProcedureLocation::Here(unit) = self.procedures.location(symbol)? else { return None };
+        let ProcedureLocation::ThisFile(unit) = self.procedures.location(symbol)? else { return None };
         let is_open = |&(_, symbol): &(Name, Option<SymbolId>)| {
             let declaration = symbol.map(|symbol| self.procedures.resolved.symbol(symbol));
             declaration.is_some_and(|dummy| dummy.shape.is_none() && dummy.intent.is_none() && !dummy.is_value)
@@ -99,13 +105,13 @@ impl<'t> Functions<'t> {
             return None;
         }
         let summary = self.subroutine_summary(unit)?;
-        let effects = summary.dummies.iter().zip(&summary.given).enumerate().map(|(position, (dummy, output))| {
+        let effects = summary.dummies.iter().zip(&summary.outputs).enumerate().map(|(position, (dummy, output))| {
             let effect = match output {
-                OutputArgument::Nothing => ArgumentEffect::of_intent(Some(Intent::In)),
+                OutputArgument::Unchanged => ArgumentEffect::from_intent(Some(Intent::In)),
                 OutputArgument::Value(reads) if dummy.intent.is_none() => {
-                    ArgumentEffect { changes: true, kills: !reads.depends_on.contains(&position), reads: true }
+                    ArgumentEffect { changes: true, kills: !reads.used_scalar_dummies.contains(&position), reads: true }
                 }
-                OutputArgument::Value(_) | OutputArgument::Unknown => ArgumentEffect::of_intent(dummy.intent),
+                OutputArgument::Value(_) | OutputArgument::Unknown => ArgumentEffect::from_intent(dummy.intent),
             };
             (dummy.name.clone(), effect)
         });
@@ -114,7 +120,7 @@ impl<'t> Functions<'t> {
 
     /// Builds the analysis context of a procedure from its variable definitions and uses (`effects`), and calls `analyse`
     /// with that context.
-    fn inside<T>(&self, unit: UnitId, effects: Effects, analyse: impl FnOnce(&UnitContext<'_>) -> T) -> T {
+    fn with_unit_context<T>(&self, unit: UnitId, effects: Effects, analyse: impl FnOnce(&UnitContext<'_>) -> T) -> T {
         let FileProcedures { tree, resolved, .. } = *self.procedures;
         let flow = unit_flow(tree, resolved, unit, self.procedures.statements(unit).to_vec(), effects);
         let names_in_unparsed = relative::names_in_unparsed(tree, resolved, &flow);
@@ -122,10 +128,10 @@ impl<'t> Functions<'t> {
             tree,
             resolved,
             flow: &flow,
-            paper: false,
+            paper_mode: false,
             changed_by_internal: &BTreeSet::new(),
-            bounds: &self.bounds,
-            summarises: true,
+            lower_bounds: &self.lower_bounds,
+            is_summarising: true,
             memo: ScalarMemo::default(),
         };
         analyse(&UnitContext::new(values, &names_in_unparsed, self))
@@ -136,37 +142,37 @@ impl<'t> Functions<'t> {
         let mut effects = None;
         // Most scalars without INTENT are only read, and no flow is needed to see that.
         let mut without_flow = |symbol: Option<SymbolId>| {
-            self.given_as_declared(symbol).or_else(|| {
-                let effects = effects.get_or_insert_with(|| self.effects_of(unit));
-                (!effects.changes_anywhere(symbol?)).then_some(OutputArgument::Nothing)
+            self.declared_output(symbol).or_else(|| {
+                let effects = effects.get_or_insert_with(|| self.effects_using_summaries(unit));
+                (!effects.changes_anywhere(symbol?)).then_some(OutputArgument::Unchanged)
             })
         };
         let known_outputs: Vec<Option<OutputArgument>> =
             dummies.iter().map(|&(_, symbol)| without_flow(symbol)).collect();
         let outputs = match effects {
             Some(effects) if known_outputs.iter().any(Option::is_none) => {
-                self.given(unit, effects, &dummies, known_outputs)
+                self.outputs(unit, effects, &dummies, known_outputs)
             }
             _ => known_outputs.into_iter().flatten().collect(),
         };
-        Some(SubroutineReads { dummies: self.described_dummies(&dummies), given: outputs })
+        Some(SubroutineReads { dummies: self.describe_dummies(&dummies), outputs })
     }
 
     /// Returns the value that a subroutine leaves in a dummy argument, if the argument's declaration alone determines
     /// it.
-    fn given_as_declared(&self, symbol: Option<SymbolId>) -> Option<OutputArgument> {
+    fn declared_output(&self, symbol: Option<SymbolId>) -> Option<OutputArgument> {
         let Some(symbol) = symbol else { return Some(OutputArgument::Unknown) };
         let dummy = self.procedures.resolved.symbol(symbol);
-        let has_other_names = dummy.is_pointer || dummy.is_target || dummy.equivalenced || dummy.is_volatile;
+        let has_other_names = dummy.is_pointer || dummy.is_target || dummy.is_equivalenced || dummy.is_volatile;
         if dummy.shape.is_some() || has_other_names || dummy.type_.is_none_or(|type_| type_.derived().is_some()) {
             return Some(OutputArgument::Unknown);
         }
-        (dummy.intent == Some(Intent::In)).then_some(OutputArgument::Nothing)
+        (dummy.intent == Some(Intent::In)).then_some(OutputArgument::Unchanged)
     }
 
     /// Returns the value that a subroutine leaves in each dummy argument. The body is searched only for the values that
     /// the declarations do not determine.
-    fn given(
+    fn outputs(
         &self,
         unit: UnitId,
         effects: Effects,
@@ -174,15 +180,15 @@ impl<'t> Functions<'t> {
         known_outputs: Vec<Option<OutputArgument>>,
     ) -> Vec<OutputArgument> {
         // An internal procedure's assignments to host variables are not modelled.
-        let calls_internal = !effects.calls.is_empty() && self.procedures.has_internal(unit);
-        self.inside(unit, effects, |context| {
+        let calls_internal = !effects.calls.is_empty() && self.procedures.has_internal_procedures(unit);
+        self.with_unit_context(unit, effects, |context| {
             let flow = context.values.flow;
             let mut search = FlowSearch::new(context);
             let mut scalar_output = |symbol: SymbolId| {
                 let variable = flow.effects.variables.get(symbol, Vec::new()).filter(|_| !calls_internal);
                 let reads = variable.and_then(|variable| {
-                    let roots = returns(context).map(|position| search.returned(position, variable));
-                    self.reads_for(unit, context, dummies, roots)
+                    let roots = return_positions(context).map(|position| search.reads_on_return(position, variable));
+                    self.result_reads(unit, context, dummies, roots)
                 });
                 reads.map_or(OutputArgument::Unknown, OutputArgument::Value)
             };
@@ -197,15 +203,15 @@ impl<'t> Functions<'t> {
         })
     }
 
-    fn described_dummies(&self, dummies: &[(Name, Option<SymbolId>)]) -> Vec<FunctionDummy> {
-        dummies.iter().map(|&(name, symbol)| self.dummy(name, symbol)).collect()
+    fn describe_dummies(&self, dummies: &[(Name, Option<SymbolId>)]) -> Vec<FunctionDummy> {
+        dummies.iter().map(|&(name, symbol)| self.describe_dummy(name, symbol)).collect()
     }
 
-    fn summarise(&self, unit: UnitId) -> Option<FunctionReads> {
+    fn summarise_function(&self, unit: UnitId) -> Option<FunctionReads> {
         let subprogram = self.procedures.function(unit)?;
         let &last = self.procedures.statements(unit).last()?;
         let dummies = self.dummies(unit)?;
-        let effects = self.effects_of(unit);
+        let effects = self.effects_using_summaries(unit);
         if !self.procedures.is_without_side_effects(subprogram, unit, &effects) {
             return None;
         }
@@ -215,18 +221,18 @@ impl<'t> Functions<'t> {
         if result.shape.is_some() || result.is_pointer || is_structure {
             return None;
         }
-        let summary = self.inside(unit, effects, |context| {
+        let summary = self.with_unit_context(unit, effects, |context| {
             let mut search = FlowSearch::new(context);
-            let roots = returns(context).map(|position| search.contributions(position).0);
-            self.reads_for(unit, context, &dummies, roots)
+            let roots = return_positions(context).map(|position| search.contributions(position).0);
+            self.result_reads(unit, context, &dummies, roots)
         });
         // A function's arguments are read at the reference, whatever it does with them.
-        summary.map(|reads| FunctionReads { depends_on: (0..dummies.len()).collect(), ..reads })
+        summary.map(|reads| FunctionReads { used_scalar_dummies: (0..dummies.len()).collect(), ..reads })
     }
 
     /// Returns the array reads on which one result of a procedure depends. The reads are collected from every point at
     /// which the procedure returns.
-    fn reads_for(
+    fn result_reads(
         &self,
         unit: UnitId,
         context: &UnitContext<'_>,
@@ -237,7 +243,7 @@ impl<'t> Functions<'t> {
         let mut entered: BTreeSet<VariableId> = BTreeSet::new();
         for root in roots {
             let is_unclear =
-                |contribution: &Contribution| !contribution.read.declared || contribution.is_passed_to_unknown;
+                |contribution: &Contribution| !contribution.read.is_known_array || contribution.is_passed_to_unknown;
             if root.is_incomplete || root.has_unknown_call || !root.unparsed.is_empty() {
                 return None;
             }
@@ -245,7 +251,7 @@ impl<'t> Functions<'t> {
                 return None;
             }
             contributions.extend(root.contributions);
-            entered.extend(root.entered);
+            entered.extend(root.entry_variables);
         }
         // A read that flows to several returns counts once.
         let mut seen_reads = FxHashSet::default();
@@ -258,27 +264,29 @@ impl<'t> Functions<'t> {
             ))
         });
         if limits::exceeds!(contributions.len(), READS)
-            || contributions.iter().any(|contribution| self.is_own_array(unit, contribution))
+            || contributions.iter().any(|contribution| self.is_local_array(unit, contribution))
         {
             return None;
         }
         let position_of = |symbol: SymbolId| dummies.iter().position(|(_, dummy)| *dummy == Some(symbol));
-        let mut reads: Vec<FunctionRead> =
-            contributions.iter().map(|contribution| read(&context.values, contribution, &position_of)).collect();
+        let mut reads: Vec<FunctionRead> = contributions
+            .iter()
+            .map(|contribution| function_read(&context.values, contribution, &position_of))
+            .collect();
         let variables = &context.values.flow.effects.variables;
-        reads.extend(self.scalar_components(variables, &entered, &position_of));
+        reads.extend(self.scalar_component_reads(variables, &entered, &position_of));
         let depends_on = entered.iter().filter_map(|&variable| position_of(variables.symbol(variable)));
         Some(FunctionReads {
-            dummies: self.described_dummies(dummies),
+            dummies: self.describe_dummies(dummies),
             reads,
-            scalars: self.foreign_scalars(unit, variables, &entered),
-            depends_on: depends_on.collect(),
+            nonlocal_scalars: self.nonlocal_scalars(unit, variables, &entered),
+            used_scalar_dummies: depends_on.collect(),
         })
     }
 
     /// Returns a read for each scalar component of a derived-type dummy argument that the procedure uses. These count
     /// as array reads, because the actual argument may be an array element.
-    fn scalar_components(
+    fn scalar_component_reads(
         &self,
         variables: &Variables,
         entered: &BTreeSet<VariableId>,
@@ -296,21 +304,21 @@ impl<'t> Functions<'t> {
     }
 
     /// Returns whether a read is from one of the function's local arrays, whose contents are not modelled.
-    fn is_own_array(&self, unit: UnitId, contribution: &Contribution) -> bool {
+    fn is_local_array(&self, unit: UnitId, contribution: &Contribution) -> bool {
         let array = self.procedures.resolved.symbol(contribution.read.array.symbol);
         self.procedures.is_local(unit, array) && !array.is_dummy
     }
 
     /// Returns the names of the host and module scalars in `entered`, the set of variables whose values on entry a
     /// procedure uses.
-    fn foreign_scalars(&self, unit: UnitId, variables: &Variables, entered: &BTreeSet<VariableId>) -> Vec<String> {
+    fn nonlocal_scalars(&self, unit: UnitId, variables: &Variables, entered: &BTreeSet<VariableId>) -> Vec<String> {
         let symbols = entered.iter().map(|&variable| self.procedures.resolved.symbol(variables.symbol(variable)));
         let foreign = symbols.filter(|symbol| !self.procedures.is_local(unit, symbol));
         let names: BTreeSet<&str> = foreign.map(|symbol| self.procedures.tree.names.text(symbol.name)).collect();
         names.into_iter().map(str::to_owned).collect()
     }
 
-    fn dummy(&self, name: Name, symbol: Option<SymbolId>) -> FunctionDummy {
+    fn describe_dummy(&self, name: Name, symbol: Option<SymbolId>) -> FunctionDummy {
         let name = self.procedures.tree.names.text(name).to_owned();
         let intent = symbol.and_then(|symbol| {
             let dummy = self.procedures.resolved.symbol(symbol);
@@ -331,21 +339,21 @@ impl<'t> Functions<'t> {
 }
 
 /// Returns the summaries that other files can use: those of all subroutines, and of all functions without side effects.
-pub fn file_functions(tree: &Tree, resolved: &Resolved, library: &dyn Library) -> FileFunctions {
+pub fn file_summaries(tree: &Tree, resolved: &Resolved, library: &dyn SummaryLibrary) -> FileReadSummaries {
     let procedures = FileProcedures::new(tree, resolved);
-    let functions = Functions::new(&procedures, library);
+    let functions = ReadSummaries::new(&procedures, library);
     let text = |name: Name| tree.names.text(name).to_owned();
     // The name of a non-local variable may mean something else in another file.
     let is_closed =
         |summary: &FunctionReads| summary.reads.iter().all(|read| matches!(read.base, FunctionArray::Dummy(_)));
-    let mut summaries = FileFunctions::default();
+    let mut summaries = FileReadSummaries::default();
     for (unit, module, name) in procedures.public_procedures() {
         let name = (module.map(text), text(name));
-        if let Some(summary) = functions.summary(unit).filter(|summary| is_closed(summary)) {
+        if let Some(summary) = functions.function_summary(unit).filter(|summary| is_closed(summary)) {
             summaries.functions.insert(name, summary);
         } else if let Some(summary) = functions.subroutine_summary(unit) {
             let mut summary = Arc::unwrap_or_clone(summary);
-            for output in &mut summary.given {
+            for output in &mut summary.outputs {
                 if matches!(output, OutputArgument::Value(reads) if !is_closed(reads)) {
                     *output = OutputArgument::Unknown;
                 }
@@ -357,17 +365,17 @@ pub fn file_functions(tree: &Tree, resolved: &Resolved, library: &dyn Library) -
 }
 
 /// Returns the positions at which a procedure returns.
-fn returns(context: &UnitContext<'_>) -> impl Iterator<Item = FlowPosition> {
+fn return_positions(context: &UnitContext<'_>) -> impl Iterator<Item = FlowPosition> {
     let statements = &context.values.flow.statements;
     let returns = statements.iter_enumerated().filter(|&(position, &id)| {
         position + 1 == statements.next_idx()
-            || matches!(context.values.tree.statements[id].kind.executed(), StatementKind::Return(_))
+            || matches!(context.values.tree.statements[id].kind.executed_statement(), StatementKind::Return(_))
     });
     returns.map(|(position, _)| position)
 }
 
 /// Returns a read of a function, expressed in terms of its dummy arguments.
-fn read(
+fn function_read(
     values: &ValueContext<'_>,
     contribution: &Contribution,
     position_of: &dyn Fn(SymbolId) -> Option<usize>,
@@ -375,14 +383,14 @@ fn read(
     let array = &contribution.read.array;
     let name = |name: Name| values.tree.names.text(name).to_owned();
     let translate_value = |value: &Index| {
-        let function_index = index(values, contribution.position, value, position_of)?;
+        let function_index = function_index(values, contribution.position, value, position_of)?;
         Ok(function_index.ok_or_else(|| value.form.clone()))
     };
     let subscripts = contribution.read.subscripts.iter().map(|subscript| match &subscript.kind {
-        SubscriptKind::Index(values) => several(values.iter().map(translate_value), false),
-        SubscriptKind::Window(values) => several(values.iter().map(translate_value), true),
-        SubscriptKind::Aligned { .. } => FunctionSubscript::Unclear(Reason::NonNeighbourIndex),
-        SubscriptKind::Other(reason) | SubscriptKind::Unaligned(reason) => FunctionSubscript::Unclear(*reason),
+        SubscriptKind::Index(values) => combine_values(values.iter().map(translate_value), false),
+        SubscriptKind::Window(values) => combine_values(values.iter().map(translate_value), true),
+        SubscriptKind::Aligned { .. } => FunctionSubscript::Undescribable(Reason::NonNeighbourIndex),
+        SubscriptKind::Other(reason) | SubscriptKind::Unaligned(reason) => FunctionSubscript::Undescribable(*reason),
     });
     let base = match position_of(array.symbol) {
         Some(position) => FunctionArray::Dummy(position),
@@ -395,13 +403,13 @@ fn read(
     }
 }
 
-fn several(
+fn combine_values(
     values: impl Iterator<Item = Result<Result<FunctionIndex, IndexSum>, Reason>>,
     are_all_read: bool,
 ) -> FunctionSubscript {
     let values: Result<Vec<Result<FunctionIndex, IndexSum>>, Reason> = values.collect();
     match values {
-        Err(reason) => FunctionSubscript::Unclear(reason),
+        Err(reason) => FunctionSubscript::Undescribable(reason),
         Ok(values) => match values.into_iter().collect::<Result<Vec<_>, IndexSum>>() {
             Ok(values) => FunctionSubscript::Values { values, are_all_read },
             Err(form) => FunctionSubscript::Fixed(form),
@@ -410,7 +418,7 @@ fn several(
 }
 
 /// Expresses an index in terms of the dummy arguments. Returns `None` if it does not depend on them.
-fn index(
+fn function_index(
     values: &ValueContext<'_>,
     position: FlowPosition,
     value: &Index,
@@ -420,7 +428,7 @@ fn index(
     if value.inside.calls || (depends_on_dummy && value.inside.indirect) {
         return Err(Reason::IndirectIndex);
     }
-    let is_counted = |symbol: SymbolId| values.is_counted(position, symbol);
+    let is_counted = |symbol: SymbolId| values.is_loop_counter(position, symbol);
     if value.variables().any(|symbol| !is_counted(symbol) && values.changes_in_unit(symbol)) {
         return Err(Reason::LoopVaryingIndex);
     }
@@ -437,5 +445,5 @@ fn index(
     };
     let form = value.form.map_atoms(|atom| dummy(atom).ok_or(Reason::NonNeighbourIndex))?;
     let form = form.ok_or(Reason::NonNeighbourIndex)?;
-    Ok(Some(FunctionIndex { form, at_border: value.derivation.at_border }))
+    Ok(Some(FunctionIndex { form, is_periodic_or_clamped: value.derivation.at_border }))
 }

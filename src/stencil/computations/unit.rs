@@ -10,7 +10,7 @@ use camfort_syntax::StatementKind;
 use camfort_syntax::visit::walk_references;
 use rustc_hash::FxHashSet;
 
-use super::function::Functions;
+use super::function::ReadSummaries;
 use crate::indices::ValueContext;
 
 /// The maximum number of function references and associate names that are inlined in one unit.
@@ -23,12 +23,12 @@ pub(super) struct UnitContext<'t> {
     /// The symbols of the names in each unparsed statement, by its position.
     pub names_in_unparsed: &'t BTreeMap<FlowPosition, Vec<SymbolId>>,
     /// The read summaries of the procedures that the unit can reference.
-    pub functions: &'t Functions<'t>,
+    pub functions: &'t ReadSummaries<'t>,
     /// The number of function references and associate names that have been inlined so far.
-    inlined: Cell<usize>,
+    inlined_count: Cell<usize>,
     /// The variables that are assigned or initialised, as opposed to only being passed to a function. The set is
     /// computed on first use.
-    with_source: OnceCell<FxHashSet<SymbolId>>,
+    defined_variables: OnceCell<FxHashSet<SymbolId>>,
 }
 
 impl<'t> UnitContext<'t> {
@@ -36,29 +36,35 @@ impl<'t> UnitContext<'t> {
     pub(super) fn new(
         values: ValueContext<'t>,
         names_in_unparsed: &'t BTreeMap<FlowPosition, Vec<SymbolId>>,
-        functions: &'t Functions<'t>,
+        functions: &'t ReadSummaries<'t>,
     ) -> Self {
-        UnitContext { values, names_in_unparsed, functions, inlined: Cell::new(0), with_source: OnceCell::new() }
+        UnitContext {
+            values,
+            names_in_unparsed,
+            functions,
+            inlined_count: Cell::new(0),
+            defined_variables: OnceCell::new(),
+        }
     }
 
     /// Returns whether a local variable can get a value only by being passed as an argument to a function.
-    pub(super) fn has_no_source(&self, symbol: SymbolId) -> bool {
+    pub(super) fn is_never_defined(&self, symbol: SymbolId) -> bool {
         let ValueContext { resolved, flow, .. } = self.values;
         let variable = resolved.symbol(symbol);
         // A structure may have default initialisation from its type.
         let is_structure = variable.type_.is_some_and(|type_| type_.derived().is_some());
         self.functions.procedures.is_local(flow.unit, variable)
             && !(variable.is_dummy || variable.in_common || variable.is_saved || is_structure)
-            && !(variable.equivalenced || variable.is_target || variable.is_volatile)
-            && !self.with_source.get_or_init(|| self.variables_with_source()).contains(&symbol)
+            && !(variable.is_equivalenced || variable.is_target || variable.is_volatile)
+            && !self.defined_variables.get_or_init(|| self.find_defined_variables()).contains(&symbol)
     }
 
     /// Returns the variables that the unit defines, or initialises in a DATA statement. Passing a variable to a
     /// function does not count.
-    fn variables_with_source(&self) -> FxHashSet<SymbolId> {
+    fn find_defined_variables(&self) -> FxHashSet<SymbolId> {
         let ValueContext { tree, resolved, flow, .. } = self.values;
         let definitions =
-            flow.effects.definitions.iter().filter(|definition| definition.kind != DefinitionKind::Passed);
+            flow.effects.definitions.iter().filter(|definition| definition.kind != DefinitionKind::FunctionArgument);
         let mut symbols: FxHashSet<SymbolId> =
             definitions.map(|definition| flow.effects.variables.symbol(definition.variable)).collect();
         for &id in flow.statements.iter().filter(|&&id| matches!(tree.statements[id].kind, StatementKind::Data(_))) {
@@ -70,9 +76,9 @@ impl<'t> UnitContext<'t> {
     }
 
     /// Counts one more inlined function reference or associate name, and returns whether the limit allows it.
-    pub(super) fn may_inline(&self) -> bool {
-        let inlined = self.inlined.get() + 1;
-        self.inlined.set(inlined);
+    pub(super) fn try_count_inlining(&self) -> bool {
+        let inlined = self.inlined_count.get() + 1;
+        self.inlined_count.set(inlined);
         !limits::exceeds!(inlined, INLINED)
     }
 }

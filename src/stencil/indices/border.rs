@@ -12,7 +12,7 @@ use super::index::{Index, IndexSelection, IndexSum, computed};
 
 /// The smallest period of a periodic index that is recognised. With a shorter period, two steps forward reach the same
 /// element as one or two steps backward.
-const SMALLEST_RING: i64 = 6;
+const MIN_PERIOD: i64 = 6;
 
 impl Evaluator<'_, '_> {
     /// Returns the values that a periodic or clamped index has away from the array's edges: `i + 1` for
@@ -24,16 +24,16 @@ impl Evaluator<'_, '_> {
         match evaluation {
             Evaluation::Remainder | Evaluation::Modulo => {
                 let [first, second] = list.items.as_slice() else { return None };
-                self.remainder(first.expression()?, second.expression()?)
+                self.periodic_index(first.expression()?, second.expression()?)
             }
             Evaluation::Minimum | Evaluation::Maximum => {
                 let arguments: Option<Vec<&Expression>> = list.items.iter().map(Argument::expression).collect();
-                self.extremum(evaluation == Evaluation::Maximum, &arguments?)
+                self.clamped_index(evaluation == Evaluation::Maximum, &arguments?)
             }
             Evaluation::Choice => {
                 let cases = [argument("tsource")?, argument("fsource")?];
-                let selection = argument("mask").map_or(IndexSelection::Data, |mask| self.selects(mask));
-                self.one_of(cases.into_iter().map(|case| (case, selection)))
+                let selection = argument("mask").map_or(IndexSelection::Data, |mask| self.condition_selection(mask));
+                self.alternative_values(cases.into_iter().map(|case| (case, selection)))
             }
             Evaluation::Integer => {
                 let values = self.evaluate(argument("a")?);
@@ -46,16 +46,19 @@ impl Evaluator<'_, '_> {
     }
 
     /// Evaluates MOD or MODULO as a periodic index, by dropping multiples of the modulus.
-    fn remainder(&self, dividend: &Expression, modulus: &Expression) -> Option<Vec<Index>> {
+    fn periodic_index(&self, dividend: &Expression, modulus: &Expression) -> Option<Vec<Index>> {
         let modulus = self.evaluate(modulus);
         let [modulus] = modulus.as_slice() else { return None };
         let dividend = self.evaluate(dividend);
         // Only a value that varies with a loop can be periodic.
-        let moves = |value: &Index| value.is_linear() && self.moves(value);
-        if !dividend.iter().all(moves) || self.moves(modulus) || !self.values.is_invariant(self.position, modulus) {
+        let moves = |value: &Index| value.is_linear() && self.varies_with_loop(value);
+        if !dividend.iter().all(moves)
+            || self.varies_with_loop(modulus)
+            || !self.values.is_invariant(self.position, modulus)
+        {
             return None;
         }
-        let goes_round_once = |symbol| !self.counts(symbol) || self.goes_round_once(symbol, modulus);
+        let goes_round_once = |symbol| !self.is_loop_counter(symbol) || self.covers_at_most_one_period(symbol, modulus);
         if !dividend.iter().flat_map(Index::variables).all(goes_round_once) {
             return None;
         }
@@ -65,10 +68,10 @@ impl Evaluator<'_, '_> {
     }
 
     /// Evaluates MIN or MAX as a clamped index: the argument that varies with a loop, if the others are fixed limits.
-    fn extremum(&self, largest: bool, arguments: &[&Expression]) -> Option<Vec<Index>> {
+    fn clamped_index(&self, largest: bool, arguments: &[&Expression]) -> Option<Vec<Index>> {
         let argument_values: Vec<Vec<Index>> = arguments.iter().map(|argument| self.evaluate(argument)).collect();
         let (mut varying_arguments, fixed_arguments): (Vec<_>, Vec<_>) =
-            argument_values.into_iter().partition(|values| values.iter().any(|value| self.moves(value)));
+            argument_values.into_iter().partition(|values| values.iter().any(|value| self.varies_with_loop(value)));
         let is_clamped = !fixed_arguments.is_empty();
         // A limit must be invariant in the loop.
         if !fixed_arguments.iter().flatten().all(|limit| self.values.is_invariant(self.position, limit)) {
@@ -90,12 +93,12 @@ impl Evaluator<'_, '_> {
 
     /// Returns whether a variable is the counter of an enclosing loop, or is a dummy argument that may receive a loop
     /// counter from the caller.
-    pub fn counts(&self, symbol: SymbolId) -> bool {
-        self.values.is_counted(self.position, symbol) || self.values.is_fixed_dummy(symbol)
+    pub fn is_loop_counter(&self, symbol: SymbolId) -> bool {
+        self.values.is_loop_counter(self.position, symbol) || self.values.is_fixed_dummy(symbol)
     }
 
-    fn moves(&self, value: &Index) -> bool {
-        value.variables().any(|symbol| self.counts(symbol))
+    fn varies_with_loop(&self, value: &Index) -> bool {
+        value.variables().any(|symbol| self.is_loop_counter(symbol))
     }
 }
 
@@ -114,7 +117,7 @@ fn without_multiples(mut value: Index, modulus: &IndexSum) -> Option<Index> {
             let rest = value.form.constant_term().rem_euclid(size);
             let nearest = if rest > size / 2 { rest - size } else { rest };
             // For a large offset or a short period, forward and backward are indistinguishable.
-            if nearest.unsigned_abs().saturating_mul(4) > size.unsigned_abs() || size < SMALLEST_RING {
+            if nearest.unsigned_abs().saturating_mul(4) > size.unsigned_abs() || size < MIN_PERIOD {
                 return None;
             }
             value.form = value.form.with_constant(nearest);

@@ -5,19 +5,19 @@ use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{Expression, ExpressionKind, Reference, StatementKind, Tree};
 use rustc_hash::FxHashMap;
 
-use super::bounded::Bounded;
+use super::bounded::TrackedArray;
 
 /// A variable that may hold a copy of a lower bound: a scalar, or an array element with its constant subscript.
-type Holder = (SymbolId, Option<i64>);
+type BoundHolder = (SymbolId, Option<i64>);
 
 /// The integer variables of a file that hold copies of lower bounds.
 #[derive(Debug, Default)]
 pub(super) struct BoundCopies {
     /// For each variable or element, the array whose lower bounds it holds, and the dimension if it holds only one
     /// bound. The entry is `None` if the variable is also assigned other values.
-    copies: FxHashMap<Holder, Option<(Bounded, Option<usize>)>>,
+    copies: FxHashMap<BoundHolder, Option<(TrackedArray, Option<usize>)>>,
     /// For each variable, the number of its definitions, and how many of them assign a lower bound.
-    changes: FxHashMap<SymbolId, (usize, usize)>,
+    definition_counts: FxHashMap<SymbolId, (usize, usize)>,
 }
 
 impl BoundCopies {
@@ -30,14 +30,14 @@ impl BoundCopies {
         for (id, statement) in tree.statements.iter_enumerated() {
             let context = ExpressionContext { tree, resolved, statement: id };
             if let StatementKind::Assignment { target, value } = &statement.kind
-                && let Some(bounds) = Bounded::of_inquiries(context, value)
+                && let Some(bounds) = TrackedArray::from_inquiry(context, value)
                 && let Some(holder) = holder(context, target)
             {
                 let entry = result.copies.entry(holder).or_insert_with(|| Some(bounds.clone()));
                 if *entry != Some(bounds) {
                     *entry = None;
                 }
-                result.changes.entry(holder.0).or_default().1 += 1;
+                result.definition_counts.entry(holder.0).or_default().1 += 1;
             }
         }
         if !result.copies.is_empty() {
@@ -52,7 +52,7 @@ impl BoundCopies {
                 let is_change = !matches!(access, Access::Read | Access::Output | Access::Called | Access::Declared);
                 let first = reference.parts.first().filter(|_| is_change);
                 let symbol = first.and_then(|first| resolved.symbol_at(id, first.name.name));
-                if let Some(changes) = symbol.and_then(|symbol| self.changes.get_mut(&symbol)) {
+                if let Some(changes) = symbol.and_then(|symbol| self.definition_counts.get_mut(&symbol)) {
                     changes.0 += 1;
                 }
             });
@@ -65,10 +65,10 @@ impl BoundCopies {
         &self,
         context: ExpressionContext<'_>,
         expression: &Expression,
-    ) -> Option<(Bounded, usize)> {
+    ) -> Option<(TrackedArray, usize)> {
         let ExpressionKind::Reference(reference) = &expression.kind else { return None };
         let (symbol, element) = holder(context, reference)?;
-        let &(changes, copies) = self.changes.get(&symbol)?;
+        let &(changes, copies) = self.definition_counts.get(&symbol)?;
         if changes != copies {
             return None;
         }
@@ -86,11 +86,11 @@ impl BoundCopies {
 
 /// Returns the variable or element that a reference denotes. Dummy arguments and non-local variables are excluded,
 /// because they may hold anything.
-fn holder(context: ExpressionContext<'_>, reference: &Reference) -> Option<Holder> {
+fn holder(context: ExpressionContext<'_>, reference: &Reference) -> Option<BoundHolder> {
     let [part] = reference.parts.as_slice() else { return None };
     let symbol = context.resolved.symbol_at(context.statement, part.name.name)?;
     let variable = context.resolved.symbol(symbol);
-    if variable.is_dummy || variable.use_associated || variable.in_common || variable.equivalenced {
+    if variable.is_dummy || variable.use_associated || variable.in_common || variable.is_equivalenced {
         return None;
     }
     // `lb(1)` counts from 1.
@@ -99,7 +99,7 @@ fn holder(context: ExpressionContext<'_>, reference: &Reference) -> Option<Holde
     match part.lists.as_slice() {
         [] => Some((symbol, None)),
         [list] if begins_at_1 => match list.items.as_slice() {
-            [item] => Some((symbol, Some(context.constant(item.expression()?)?))),
+            [item] => Some((symbol, Some(context.integer_constant(item.expression()?)?))),
             _ => None,
         },
         _ => None,

@@ -1,6 +1,6 @@
 //! Identifies arrays, so that their lower bounds can be tracked.
 
-use camfort_semantics::flow::canonical;
+use camfort_semantics::flow::canonical_symbol;
 use camfort_semantics::names::{ExpressionContext, PartClass, SymbolId, TypeId};
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::intrinsics::Evaluation;
@@ -10,14 +10,14 @@ use super::opaque::OpaqueKey;
 
 /// The identity of an array for tracking its bounds. All objects of a type share one key per component.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub enum BoundedKey {
+pub enum TrackedArrayKey {
     /// A component of a type.
     Component(TypeId, Name),
     /// An array that is not a component of a known type.
     Array(ArrayKey),
 }
 
-impl BoundedKey {
+impl TrackedArrayKey {
     /// Returns the key of the array that a reference names, without the final subscripts: `a(i)%b` for `a(i)%b(j)`.
     pub fn new(context: ExpressionContext<'_>, reference: &Reference) -> Option<Self> {
         if let Some((last, object)) = reference.parts.split_last()
@@ -26,29 +26,30 @@ impl BoundedKey {
             let object = Reference { parts: object.iter().cloned().collect() };
             let type_ = context.resolved.type_of(context.tree, context.statement, &object);
             if let Some(type_) = type_.and_then(|type_| type_.derived()) {
-                return Some(BoundedKey::Component(type_, last.name.name));
+                return Some(TrackedArrayKey::Component(type_, last.name.name));
             }
         }
-        context.array_key(reference).map(BoundedKey::Array)
+        context.array_key(reference).map(TrackedArrayKey::Array)
     }
 }
 
 /// An array or array component whose lower bounds are tracked.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Bounded {
+pub struct TrackedArray {
     /// The key under which the array's bounds are tracked.
-    pub key: BoundedKey,
+    pub key: TrackedArrayKey,
     /// The variable that contains the array. It distinguishes `a%x` from `b%x`.
     symbol: SymbolId,
     /// The subscripts and components that lead from that variable to the array, such as `(i)%x`.
     path: String,
 }
 
-impl Bounded {
+impl TrackedArray {
     /// Returns the array that a reference names, without the final subscripts: `a(i)%b` for `a(i)%b(j)`.
     pub fn new(context: ExpressionContext<'_>, reference: &Reference) -> Option<Self> {
         let first = reference.parts.first()?;
-        let symbol = canonical(context.resolved, context.resolved.symbol_at(context.statement, first.name.name)?);
+        let symbol =
+            canonical_symbol(context.resolved, context.resolved.symbol_at(context.statement, first.name.name)?);
         let mut path = String::new();
         let last = reference.parts.len() - 1;
         for (position, part) in reference.parts.iter().enumerate() {
@@ -59,35 +60,35 @@ impl Bounded {
                 part.lists.iter().for_each(|list| path += &context.text(list.span));
             }
         }
-        Some(Bounded { key: BoundedKey::new(context, reference)?, symbol, path })
+        Some(TrackedArray { key: TrackedArrayKey::new(context, reference)?, symbol, path })
     }
 
     /// Returns the array if the expression is a whole array.
-    pub fn of_whole(context: ExpressionContext<'_>, expression: &Expression) -> Option<Self> {
+    pub fn from_whole_array(context: ExpressionContext<'_>, expression: &Expression) -> Option<Self> {
         let ExpressionKind::Reference(reference) = &expression.kind else { return None };
         let classes = context.resolved.classify(context.tree, context.statement, reference);
         let is_whole_array = matches!(classes.last(), Some(PartClass::Array { .. }))
             && reference.parts.last().is_some_and(|part| part.lists.is_empty());
         let is_data = classes.iter().all(|class| matches!(class, PartClass::Array { .. } | PartClass::Scalar));
-        if is_whole_array && is_data { Bounded::new(context, reference) } else { None }
+        if is_whole_array && is_data { TrackedArray::new(context, reference) } else { None }
     }
 
     /// Returns the array and dimension of an inquiry such as `lbound(b, 1)`.
-    pub fn of_inquiry(context: ExpressionContext<'_>, expression: &Expression) -> Option<(Self, usize)> {
-        let (array, dimension) = Bounded::of_inquiries(context, expression)?;
+    pub fn from_dimension_inquiry(context: ExpressionContext<'_>, expression: &Expression) -> Option<(Self, usize)> {
+        let (array, dimension) = TrackedArray::from_inquiry(context, expression)?;
         Some((array, dimension?))
     }
 
     /// Returns the array of an LBOUND inquiry, and its dimension if it names one.
-    pub fn of_inquiries(context: ExpressionContext<'_>, expression: &Expression) -> Option<(Self, Option<usize>)> {
+    pub fn from_inquiry(context: ExpressionContext<'_>, expression: &Expression) -> Option<(Self, Option<usize>)> {
         let ExpressionKind::Reference(reference) = &expression.kind else { return None };
         let (function, list) = context.intrinsic(reference)?;
         if function.evaluation != Some(Evaluation::LowerBound) {
             return None;
         }
-        let array = Bounded::of_whole(context, function.argument("array", list, &context.tree.names)?)?;
+        let array = TrackedArray::from_whole_array(context, function.argument("array", list, &context.tree.names)?)?;
         let dimension = match function.argument("dim", list, &context.tree.names) {
-            Some(dimension) => Some(usize::try_from(context.constant(dimension)?.checked_sub(1)?).ok()?),
+            Some(dimension) => Some(usize::try_from(context.integer_constant(dimension)?.checked_sub(1)?).ok()?),
             None => None,
         };
         Some((array, dimension))
@@ -101,11 +102,11 @@ impl Bounded {
 
 /// The lower bound that one statement gives to an array.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) enum GivenBound {
+pub(super) enum AssignedBound {
     /// A constant.
-    Known(i64),
+    Constant(i64),
     /// The lower bound of a dimension of another array.
-    Same(Bounded, usize),
+    SameAs(TrackedArray, usize),
     /// A non-constant expression in the source.
     Written(OpaqueKey),
 }

@@ -12,12 +12,12 @@ use camfort_syntax::{
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::bound_copies::BoundCopies;
-use super::bounded::{Bounded, BoundedKey, GivenBound};
+use super::bounded::{AssignedBound, TrackedArray, TrackedArrayKey};
 use super::index::{Index, OpaqueDependencies};
 use super::opaque::OpaqueKey;
 
 /// The maximum length of a chain of copied bounds.
-const COPIES: usize = 8;
+const MAX_COPY_CHAIN: usize = 8;
 
 /// The known value or identity of a lower bound.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -25,20 +25,20 @@ pub enum LowerBound {
     /// Every statement that sets the bounds of the array gives it this lower bound.
     Known(i64),
     /// The bound is not a constant. Bounds with the same key are equal.
-    Named {
+    Symbolic {
         /// The identity of the bound's value.
         key: OpaqueKey,
         /// Whether nothing in the file determines the bound.
-        is_open: bool,
+        is_undetermined: bool,
     },
 }
 
 impl LowerBound {
     /// Converts the bound to an `Index`: a constant, or an opaque atom with the bound's key.
-    pub fn index(&self) -> Index {
+    pub fn to_index(&self) -> Index {
         match self {
             LowerBound::Known(lower) => Index::constant(*lower),
-            LowerBound::Named { key, .. } => Index::opaque(key.clone(), OpaqueDependencies::default()),
+            LowerBound::Symbolic { key, .. } => Index::opaque(key.clone(), OpaqueDependencies::default()),
         }
     }
 }
@@ -47,11 +47,11 @@ impl LowerBound {
 #[derive(Debug, Default)]
 pub struct LowerBounds<'t> {
     /// The bounds from ALLOCATE statements and pointer targets, for each array.
-    allocated: FxHashMap<BoundedKey, Vec<Vec<GivenBound>>>,
+    allocated: FxHashMap<TrackedArrayKey, Vec<Vec<AssignedBound>>>,
     /// The arrays that may also get unknown bounds, from SOURCE= in ALLOCATE or from a pointer target.
-    otherwise: FxHashSet<BoundedKey>,
+    with_unknown_bounds: FxHashSet<TrackedArrayKey>,
     /// The bounds from assignments to allocatable variables.
-    assigned: FxHashMap<BoundedKey, Vec<Vec<GivenBound>>>,
+    assigned: FxHashMap<TrackedArrayKey, Vec<Vec<AssignedBound>>>,
     /// For each array with non-constant bounds, the declaring statement and the array specification.
     declared: FxHashMap<SymbolId, (StatementId, &'t ArraySpec)>,
 }
@@ -63,32 +63,32 @@ impl<'t> LowerBounds<'t> {
         let mut lower_bounds = LowerBounds::default();
         for (id, statement) in tree.statements.iter_enumerated() {
             let context = ExpressionContext { tree, resolved, statement: id };
-            lower_bounds.note_statement(context, &copies, &statement.kind);
-            lower_bounds.note_declarations(context, &statement.kind);
+            lower_bounds.record_statement(context, &copies, &statement.kind);
+            lower_bounds.record_declarations(context, &statement.kind);
         }
         lower_bounds
     }
 
-    fn note_statement(&mut self, context: ExpressionContext<'_>, copies: &BoundCopies, kind: &StatementKind) {
+    fn record_statement(&mut self, context: ExpressionContext<'_>, copies: &BoundCopies, kind: &StatementKind) {
         match kind {
             StatementKind::Allocate { objects, options, .. } => {
                 for object in objects {
-                    let bounds = bounds_of(context, copies, object);
-                    self.note(context, object, bounds.or_else(|| bounds_of_source(context, options)));
+                    let bounds = explicit_bounds(context, copies, object);
+                    self.record_bounds(context, object, bounds.or_else(|| bounds_of_source(context, options)));
                 }
             }
             StatementKind::PointerAssignment { target, value } => {
-                let explicit_bounds = bounds_of(context, copies, target);
-                self.note(context, target, explicit_bounds.or_else(|| bounds_of_target(context, value)));
+                let explicit_bounds = explicit_bounds(context, copies, target);
+                self.record_bounds(context, target, explicit_bounds.or_else(|| bounds_of_target(context, value)));
             }
             StatementKind::Assignment { target, value } => {
-                if let Some(key) = allocatable(context, target)
+                if let Some(key) = allocatable_target(context, target)
                     && let Some(bounds) = bounds_of_value(context, value)
                 {
                     self.assigned.entry(key).or_default().push(bounds);
                 }
             }
-            StatementKind::If { action, .. } => self.note_statement(context, copies, &action.kind),
+            StatementKind::If { action, .. } => self.record_statement(context, copies, &action.kind),
             declarative!()
             | StatementKind::Call { .. }
             | StatementKind::Deallocate { .. }
@@ -133,22 +133,22 @@ impl<'t> LowerBounds<'t> {
     }
 
     /// Records the bounds that one statement gives to an array, or that they are unknown.
-    fn note(&mut self, context: ExpressionContext<'_>, array: &Reference, bounds: Option<Vec<GivenBound>>) {
-        let Some(key) = BoundedKey::new(context, array) else { return };
+    fn record_bounds(&mut self, context: ExpressionContext<'_>, array: &Reference, bounds: Option<Vec<AssignedBound>>) {
+        let Some(key) = TrackedArrayKey::new(context, array) else { return };
         match bounds {
             Some(bounds) => self.allocated.entry(key).or_default().push(bounds),
-            None => drop(self.otherwise.insert(key)),
+            None => drop(self.with_unknown_bounds.insert(key)),
         }
     }
 
-    fn note_declarations(&mut self, context: ExpressionContext<'t>, kind: &'t StatementKind) {
+    fn record_declarations(&mut self, context: ExpressionContext<'t>, kind: &'t StatementKind) {
         let scope = context.resolved.scope_of(context.statement);
         // The bounds of components are constants.
         if !matches!(context.resolved.scope_kind(scope), ScopeKind::Unit(_)) {
             return;
         }
         for (entity, spec) in kind.shapes() {
-            if spec.dimensions.iter().any(|dimension| written_lower(dimension).is_some())
+            if spec.dimensions.iter().any(|dimension| explicit_lower_bound(dimension).is_some())
                 && let Some(symbol) = context.resolved.symbol_at(context.statement, entity.name.name)
             {
                 self.declared.insert(symbol, (context.statement, spec));
@@ -157,12 +157,12 @@ impl<'t> LowerBounds<'t> {
     }
 
     /// Returns the lower bound of one dimension of an array whose declaration does not give a constant lower bound.
-    pub fn lower_bound(&self, array: &Bounded, dimension: usize) -> LowerBound {
-        self.follow(array, dimension, COPIES)
+    pub fn lower_bound(&self, array: &TrackedArray, dimension: usize) -> LowerBound {
+        self.resolve_bound(array, dimension, MAX_COPY_CHAIN)
     }
 
-    fn follow(&self, array: &Bounded, dimension: usize, depth: usize) -> LowerBound {
-        let symbolic_bound = |is_open| LowerBound::Named { key: array.bound(dimension), is_open };
+    fn resolve_bound(&self, array: &TrackedArray, dimension: usize, depth: usize) -> LowerBound {
+        let symbolic_bound = |is_open| LowerBound::Symbolic { key: array.bound(dimension), is_undetermined: is_open };
         let allocated = self.allocated.get(&array.key);
         let Some(bound_lists) = allocated.or_else(|| self.assigned.get(&array.key)) else {
             return symbolic_bound(true);
@@ -170,75 +170,82 @@ impl<'t> LowerBounds<'t> {
         let mut common_bound: Option<LowerBound> = None;
         for bounds in bound_lists {
             let bound = match bounds.get(dimension) {
-                Some(GivenBound::Known(lower)) => LowerBound::Known(*lower),
-                Some(GivenBound::Written(key)) => LowerBound::Named { key: key.clone(), is_open: false },
+                Some(AssignedBound::Constant(lower)) => LowerBound::Known(*lower),
+                Some(AssignedBound::Written(key)) => LowerBound::Symbolic { key: key.clone(), is_undetermined: false },
                 // An array that gets bounds several times may have had different ones when they were copied.
-                Some(GivenBound::Same(source_array, source_dimension))
+                Some(AssignedBound::SameAs(source_array, source_dimension))
                     if depth > 0
                         && self.allocated.get(&source_array.key).is_none_or(|allocations| allocations.len() == 1) =>
                 {
-                    match self.follow(source_array, *source_dimension, depth - 1) {
-                        LowerBound::Named { key, .. } => LowerBound::Named { key, is_open: false },
+                    match self.resolve_bound(source_array, *source_dimension, depth - 1) {
+                        LowerBound::Symbolic { key, .. } => LowerBound::Symbolic { key, is_undetermined: false },
                         known_bound => known_bound,
                     }
                 }
-                Some(GivenBound::Same(..)) | None => return symbolic_bound(false),
+                Some(AssignedBound::SameAs(..)) | None => return symbolic_bound(false),
             };
             if common_bound.get_or_insert_with(|| bound.clone()) != &bound {
                 return symbolic_bound(false);
             }
         }
         match common_bound {
-            Some(bound) if bound == LowerBound::Known(1) || !self.otherwise.contains(&array.key) => bound,
+            Some(bound) if bound == LowerBound::Known(1) || !self.with_unknown_bounds.contains(&array.key) => bound,
             _ => symbolic_bound(false),
         }
     }
 
     /// Returns the expression that declares the lower bound of one dimension of an array, and the statement that
     /// contains it.
-    pub fn declared(&self, symbol: SymbolId, dimension: usize) -> Option<(StatementId, &'t Expression)> {
+    pub fn declared_bound(&self, symbol: SymbolId, dimension: usize) -> Option<(StatementId, &'t Expression)> {
         let (statement, spec) = self.declared.get(&symbol)?;
-        Some((*statement, written_lower(spec.dimensions.get(dimension)?)?))
+        Some((*statement, explicit_lower_bound(spec.dimensions.get(dimension)?)?))
     }
 }
 
 /// Returns the lower bound expression of a declared dimension, such as `m` in `a(m:n)`, if there is one.
-fn written_lower(dimension: &DimensionSpec) -> Option<&Expression> {
+fn explicit_lower_bound(dimension: &DimensionSpec) -> Option<&Expression> {
     match dimension {
         DimensionSpec::Explicit(lower, _) | DimensionSpec::Colon(lower) | DimensionSpec::Star(lower) => lower.as_ref(),
     }
 }
 
 /// Returns the lower bounds written after a name in ALLOCATE or a pointer assignment, if there are any.
-fn bounds_of(context: ExpressionContext<'_>, copies: &BoundCopies, array: &Reference) -> Option<Vec<GivenBound>> {
+fn explicit_bounds(
+    context: ExpressionContext<'_>,
+    copies: &BoundCopies,
+    array: &Reference,
+) -> Option<Vec<AssignedBound>> {
     let bounds = array.parts.last()?.lists.first()?.items.iter().map(|item| match &item.value {
         ArgumentValue::Section(section) => match &section.lower {
-            None => GivenBound::Known(1),
-            Some(lower) => written_bound(context, copies, lower),
+            None => AssignedBound::Constant(1),
+            Some(lower) => evaluate_bound(context, copies, lower),
         },
         ArgumentValue::Expression(_)
         | ArgumentValue::AlternateReturn(_)
         | ArgumentValue::Omitted
-        | ArgumentValue::Multiple(_) => GivenBound::Known(1),
+        | ArgumentValue::Multiple(_) => AssignedBound::Constant(1),
     });
     Some(bounds.collect())
 }
 
 /// Evaluates an explicit lower bound, such as `m` in `allocate (a(m:n))`.
-fn written_bound(context: ExpressionContext<'_>, copies: &BoundCopies, lower: &Expression) -> GivenBound {
-    if let Some(lower) = context.constant(lower) {
-        return GivenBound::Known(lower);
+fn evaluate_bound(context: ExpressionContext<'_>, copies: &BoundCopies, lower: &Expression) -> AssignedBound {
+    if let Some(lower) = context.integer_constant(lower) {
+        return AssignedBound::Constant(lower);
     }
-    let copied = Bounded::of_inquiry(context, lower).or_else(|| copies.copied_bound(context, lower));
+    let copied = TrackedArray::from_dimension_inquiry(context, lower).or_else(|| copies.copied_bound(context, lower));
     match copied {
-        Some((array, dimension)) => GivenBound::Same(array, dimension),
+        Some((array, dimension)) => AssignedBound::SameAs(array, dimension),
         // Arrays that one statement allocates with the same expression have the same bound.
-        None => GivenBound::Written(OpaqueKey::WrittenBound(context.text(lower.span), context.statement)),
+        None => AssignedBound::Written(OpaqueKey::WrittenBound(context.text(lower.span), context.statement)),
     }
 }
 
 /// Returns the lower bounds that an array gets from the SOURCE= or MOLD= option of ALLOCATE.
-fn bounds_of_source(context: ExpressionContext<'_>, options: &[(Identifier, Expression)]) -> Option<Vec<GivenBound>> {
+fn bounds_of_source(
+    context: ExpressionContext<'_>,
+    options: &[(Identifier, Expression)],
+) -> Option<Vec<AssignedBound>> {
     let is_source = |name: Identifier| matches!(context.tree.names.text(name.name), "source" | "mold");
     let (_, source) = options.iter().find(|(name, _)| is_source(*name))?;
     bounds_of_value(context, source)
@@ -246,49 +253,55 @@ fn bounds_of_source(context: ExpressionContext<'_>, options: &[(Identifier, Expr
 
 /// Returns the lower bounds that an unallocated array gets when `value` is assigned to it: the bounds of `value` if it
 /// is a whole array, and otherwise 1. Returns `None` for a scalar or an unknown value.
-fn bounds_of_value(context: ExpressionContext<'_>, value: &Expression) -> Option<Vec<GivenBound>> {
+fn bounds_of_value(context: ExpressionContext<'_>, value: &Expression) -> Option<Vec<AssignedBound>> {
     let rank = usize::from(context.resolved.rank(context.tree, context.statement, value)?);
     if rank == 0 {
         return None;
     }
-    match Bounded::of_whole(context, value) {
+    match TrackedArray::from_whole_array(context, value) {
         Some(array) => Some((0..rank).map(|dimension| bound_of_whole(context, value, &array, dimension)).collect()),
-        None => Some(vec![GivenBound::Known(1); rank]),
+        None => Some(vec![AssignedBound::Constant(1); rank]),
     }
 }
 
 /// Returns the lower bound in one dimension of the whole array `value`: its declared constant, or else a reference to
 /// that array's bound.
-fn bound_of_whole(context: ExpressionContext<'_>, value: &Expression, array: &Bounded, dimension: usize) -> GivenBound {
-    let ExpressionKind::Reference(reference) = &value.kind else { return GivenBound::Known(1) };
-    let shapes = context.resolved.shapes(context.tree, context.statement, reference);
+fn bound_of_whole(
+    context: ExpressionContext<'_>,
+    value: &Expression,
+    array: &TrackedArray,
+    dimension: usize,
+) -> AssignedBound {
+    let ExpressionKind::Reference(reference) = &value.kind else { return AssignedBound::Constant(1) };
+    let shapes = context.resolved.part_shapes(context.tree, context.statement, reference);
     let declared = shapes.last().copied().flatten().and_then(|shape| shape.bounds.get(dimension)?.lower);
-    declared.map_or_else(|| GivenBound::Same(array.clone(), dimension), GivenBound::Known)
+    declared.map_or_else(|| AssignedBound::SameAs(array.clone(), dimension), AssignedBound::Constant)
 }
 
 /// Returns the lower bounds that a pointer gets from its target: the target's bounds if it is a whole array, and
 /// otherwise 1. Returns `None` if the bounds are unknown.
-fn bounds_of_target(context: ExpressionContext<'_>, target: &Expression) -> Option<Vec<GivenBound>> {
+fn bounds_of_target(context: ExpressionContext<'_>, target: &Expression) -> Option<Vec<AssignedBound>> {
     let ExpressionKind::Reference(reference) = &target.kind else { return None };
     let classes = context.resolved.classify(context.tree, context.statement, reference);
     if !classes.iter().all(|class| matches!(class, PartClass::Array { .. } | PartClass::Scalar)) {
         return None;
     }
     let rank = usize::from(context.resolved.rank(context.tree, context.statement, target)?);
-    let shape = context.resolved.shapes(context.tree, context.statement, reference).last().copied().flatten();
+    let shape = context.resolved.part_shapes(context.tree, context.statement, reference).last().copied().flatten();
     match reference.parts.last()?.lists.is_empty() {
         true if matches!(classes.last(), Some(PartClass::Array { .. })) => {
-            let known_lower_bound = |bounds: &camfort_semantics::names::Bounds| bounds.lower.map(GivenBound::Known);
+            let known_lower_bound =
+                |bounds: &camfort_semantics::names::Bounds| bounds.lower.map(AssignedBound::Constant);
             shape?.bounds.iter().map(known_lower_bound).collect()
         }
-        _ => Some(vec![GivenBound::Known(1); rank]),
+        _ => Some(vec![AssignedBound::Constant(1); rank]),
     }
 }
 
 /// Returns the local allocatable variable that is the whole left side of an assignment.
-fn allocatable(context: ExpressionContext<'_>, target: &Reference) -> Option<BoundedKey> {
+fn allocatable_target(context: ExpressionContext<'_>, target: &Reference) -> Option<TrackedArrayKey> {
     let symbol = context.resolved.symbol_at(context.statement, target.as_name()?.name)?;
     let variable = context.resolved.symbol(symbol);
     (variable.is_allocatable && !variable.is_dummy && !variable.use_associated)
-        .then(|| BoundedKey::new(context, target))?
+        .then(|| TrackedArrayKey::new(context, target))?
 }

@@ -12,45 +12,45 @@ use camfort_syntax::{
 
 use super::context::ValueContext;
 use super::evaluator::Evaluator;
-use super::index::{Index, IndexAtom, IndexSelection, combined};
+use super::index::{Index, IndexAtom, IndexSelection, scaled_sums};
 
 impl ValueContext<'_> {
     /// Returns the kind of condition (none, a test of a loop counter, or a test of data) under which execution passes
     /// through `position` on its path to `use_position`.
     pub fn selection(&self, position: FlowPosition, use_position: FlowPosition) -> IndexSelection {
         let (id, use_statement) = (self.flow.statements[position], self.flow.statements[use_position]);
-        let mut selection = self.selects_by(id, &[]);
+        let mut selection = self.statement_selection(id, &[]);
         let mut enclosing_construct = self.tree.construct_of[id];
         while let Some(construct) = enclosing_construct {
             let block = &self.tree.constructs[construct];
             if block.headers.first().is_some_and(|&first| (first..=block.last).contains(&use_statement)) {
                 break;
             }
-            selection = selection.max(self.branch(construct, id));
+            selection = selection.max(self.branch_selection(construct, id));
             enclosing_construct = block.parent;
         }
         // Old code uses conditional forward jumps in place of IF blocks.
         let jumps = self.flow.control.jumps.all();
         let bypassing_jumps = jumps.iter().filter(|jump| jump.from < id && id < jump.to && jump.to <= use_statement);
-        bypassing_jumps.map(|jump| self.selects_by(jump.from, &[])).fold(selection, IndexSelection::max)
+        bypassing_jumps.map(|jump| self.statement_selection(jump.from, &[])).fold(selection, IndexSelection::max)
     }
 
     /// Returns whether a branching statement tests a loop counter, data, or nothing. If the statement opens a branch,
     /// `headers` are the statements that open all branches of its construct.
-    fn selects_by(&self, statement: StatementId, headers: &[StatementId]) -> IndexSelection {
+    fn statement_selection(&self, statement: StatementId, headers: &[StatementId]) -> IndexSelection {
         let selection_of = |value: &Expression| {
             let evaluator = self.flow.position(statement).map(|position| Evaluator::new(self, position));
             let is_positional = |evaluator: Evaluator<'_, '_>| {
-                evaluator.evaluate(value).iter().all(|value| evaluator.selects_by_position(value))
+                evaluator.evaluate(value).iter().all(|value| evaluator.depends_only_on_counter(value))
             };
             if evaluator.is_some_and(is_positional) { IndexSelection::Border } else { IndexSelection::Data }
         };
         match &self.tree.statements[statement].kind {
             StatementKind::If { condition, .. }
             | StatementKind::IfThen(condition)
-            | StatementKind::ElseIf(condition, _) => self.selects(statement, condition),
+            | StatementKind::ElseIf(condition, _) => self.condition_selection(statement, condition),
             StatementKind::ArithmeticIf(value, _) | StatementKind::ComputedGoTo(_, value) => selection_of(value),
-            StatementKind::SelectCase(selector) => self.selects_case(statement, selector, headers),
+            StatementKind::SelectCase(selector) => self.case_selection(statement, selector, headers),
             StatementKind::SelectType(_) | StatementKind::SelectRank(_) => IndexSelection::Data,
             declarative!()
             | StatementKind::Assignment { .. }
@@ -93,22 +93,22 @@ impl ValueContext<'_> {
 
     /// Returns whether a loop counter or data decides that a statement of a construct is reached. The conditions of the
     /// statement's branch and of all earlier branches count.
-    fn branch(&self, construct: ConstructId, statement: StatementId) -> IndexSelection {
+    fn branch_selection(&self, construct: ConstructId, statement: StatementId) -> IndexSelection {
         let headers = &self.tree.constructs[construct].headers;
         let before = headers.iter().filter(|&&header| header <= statement);
-        before.map(|&header| self.selects_by(header, headers)).max().unwrap_or_default()
+        before.map(|&header| self.statement_selection(header, headers)).max().unwrap_or_default()
     }
 
     /// Returns whether a condition in `statement` tests only the position in a loop, or depends on data.
-    fn selects(&self, statement: StatementId, condition: &Expression) -> IndexSelection {
+    fn condition_selection(&self, statement: StatementId, condition: &Expression) -> IndexSelection {
         let evaluator = self.flow.position(statement).map(|position| Evaluator::new(self, position));
-        evaluator.map_or(IndexSelection::Data, |evaluator| evaluator.selects(condition))
+        evaluator.map_or(IndexSelection::Data, |evaluator| evaluator.condition_selection(condition))
     }
 
     /// Returns whether a SELECT CASE chooses its branch by the position in a loop, or by data.
-    fn selects_case(&self, statement: StatementId, selector: &Expression, headers: &[StatementId]) -> IndexSelection {
+    fn case_selection(&self, statement: StatementId, selector: &Expression, headers: &[StatementId]) -> IndexSelection {
         let is_constant =
-            |case: StatementId, value: &Expression| self.statement_context(case).constant(value).is_some();
+            |case: StatementId, value: &Expression| self.statement_context(case).integer_constant(value).is_some();
         let are_constant = headers.iter().all(|&case| {
             let StatementKind::Case { ranges, .. } = &self.tree.statements[case].kind else { return true };
             ranges.iter().all(|range| match range {
@@ -119,7 +119,7 @@ impl ValueContext<'_> {
         let Some(position) = self.flow.position(statement) else { return IndexSelection::Data };
         let evaluator = Evaluator::new(self, position);
         let is_border =
-            are_constant && evaluator.evaluate(selector).iter().all(|value| evaluator.selects_by_position(value));
+            are_constant && evaluator.evaluate(selector).iter().all(|value| evaluator.depends_only_on_counter(value));
         if is_border { IndexSelection::Border } else { IndexSelection::Data }
     }
 }
@@ -127,23 +127,23 @@ impl ValueContext<'_> {
 impl Evaluator<'_, '_> {
     /// Returns `Border` if each part of a condition compares an induction variable with a loop invariant, as in
     /// `i == n`. Returns `Data` otherwise.
-    pub(super) fn selects(&self, condition: &Expression) -> IndexSelection {
-        if self.is_of_border(condition) { IndexSelection::Border } else { IndexSelection::Data }
+    pub(super) fn condition_selection(&self, condition: &Expression) -> IndexSelection {
+        if self.is_border_test(condition) { IndexSelection::Border } else { IndexSelection::Data }
     }
 
-    fn is_of_border(&self, condition: &Expression) -> bool {
+    fn is_border_test(&self, condition: &Expression) -> bool {
         use BinaryOperator::*;
         match &condition.kind {
             ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(UnaryOperator::Not, inner) => {
-                self.is_of_border(inner)
+                self.is_border_test(inner)
             }
             ExpressionKind::Binary(operations) => match operations.rest.as_slice() {
                 [(Equal | NotEqual | Less | LessEqual | Greater | GreaterEqual, right)] => {
-                    let difference = combined(&self.evaluate(&operations.first), &self.evaluate(right), -1);
-                    difference.is_some_and(|values| values.iter().all(|value| self.selects_by_position(value)))
+                    let difference = scaled_sums(&self.evaluate(&operations.first), &self.evaluate(right), -1);
+                    difference.is_some_and(|values| values.iter().all(|value| self.depends_only_on_counter(value)))
                 }
                 rest if rest.iter().all(|(operator, _)| matches!(operator, And | Or)) => {
-                    operations.operands().all(|operand| self.is_of_border(operand))
+                    operations.operands().all(|operand| self.is_border_test(operand))
                 }
                 _ => false,
             },
@@ -163,7 +163,7 @@ impl Evaluator<'_, '_> {
     }
 
     /// Returns whether a value depends on a loop's counter, and on nothing else that changes in that loop.
-    fn selects_by_position(&self, value: &Index) -> bool {
+    fn depends_only_on_counter(&self, value: &Index) -> bool {
         let mut counters = self.values.flow.induction_variables(self.values.flow.loops.innermost(self.position));
         let counter = counters.find(|(_, variable)| value.form.coefficient(&IndexAtom::Variable(variable.symbol)) != 0);
         if value.inside.indirect {
@@ -174,18 +174,18 @@ impl Evaluator<'_, '_> {
             let may_be_counter = value.variables().any(|symbol| self.values.is_fixed_dummy(symbol));
             return may_be_counter && !value.variables().any(|symbol| self.values.changes_in_unit(symbol));
         };
-        let is_counter_or_invariant = |symbol: SymbolId| symbol == variable.symbol || self.stays_in(id, symbol);
+        let is_counter_or_invariant = |symbol: SymbolId| symbol == variable.symbol || self.is_invariant_in(id, symbol);
         !value.inside.variables.contains(&variable.symbol) && value.variables().all(is_counter_or_invariant)
     }
 
     /// Returns whether a variable is invariant in a loop.
-    fn stays_in(&self, id: LoopId, symbol: SymbolId) -> bool {
+    fn is_invariant_in(&self, id: LoopId, symbol: SymbolId) -> bool {
         let is_counted_inside = self
             .values
             .flow
             .induction_variables(self.values.flow.loops.innermost(self.position))
             .take_while(|&(loop_id, _)| loop_id != id)
             .any(|(_, variable)| variable.symbol == symbol);
-        !is_counted_inside && !self.values.may_change(id, symbol)
+        !is_counted_inside && !self.values.may_change_in_loop(id, symbol)
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use camfort_semantics::flow::{FlowPosition, Reaching, UnitFlow, assignment_of, is_statement_function};
+use camfort_semantics::flow::{FlowPosition, ReachingDefinition, UnitFlow, assignment_of, is_statement_function};
 use camfort_semantics::names::{ExpressionContext, Resolved, SymbolId};
 use camfort_syntax::{Expression, Reference, StatementId, Tree};
 
@@ -18,14 +18,14 @@ pub struct ValueContext<'t> {
     /// The control flow and data flow of the unit.
     pub flow: &'t UnitFlow,
     /// Whether to reproduce the behaviour of the original CamFort.
-    pub paper: bool,
+    pub paper_mode: bool,
     /// Variables of this unit or its hosts that an internal procedure may change.
     pub changed_by_internal: &'t BTreeSet<SymbolId>,
     /// The lower bounds of the file's arrays that are not declared as constants.
-    pub bounds: &'t LowerBounds<'t>,
+    pub lower_bounds: &'t LowerBounds<'t>,
     /// Whether the unit is analysed to summarise it for its callers. Its dummy arguments then stand for the caller's
     /// loop counters.
-    pub summarises: bool,
+    pub is_summarising: bool,
     /// The cached values of the unit's scalars.
     pub memo: ScalarMemo,
 }
@@ -50,12 +50,12 @@ impl<'t> ValueContext<'t> {
     }
 
     /// Returns the definitions that reach the variable use with this index.
-    pub fn definitions_of(&self, index: usize) -> Vec<Reaching> {
+    pub fn reaching_definitions(&self, index: usize) -> Vec<ReachingDefinition> {
         self.definitions_at_most(index, usize::MAX).unwrap_or_default()
     }
 
     /// Returns the definitions that reach the variable use with this index, or `None` if there are more than `limit`.
-    pub(super) fn definitions_at_most(&self, index: usize, limit: usize) -> Option<Vec<Reaching>> {
+    pub(super) fn definitions_at_most(&self, index: usize, limit: usize) -> Option<Vec<ReachingDefinition>> {
         self.flow.reaching_at_most(index, limit)
     }
 }

@@ -1,6 +1,6 @@
 //! The number of iterations between the definition of a scalar and its use.
 
-use camfort_semantics::flow::{FlowPosition, LoopId, Reaching, SsaValue};
+use camfort_semantics::flow::{FlowPosition, LoopId, ReachingDefinition, SsaValue};
 use smallvec::SmallVec;
 
 use super::context::ValueContext;
@@ -12,12 +12,12 @@ pub type Distance = SmallVec<[(LoopId, Option<i64>); 4]>;
 impl<'t> ValueContext<'t> {
     /// Returns the innermost loop around both positions.
     pub fn common_loop(&self, left: FlowPosition, right: FlowPosition) -> Option<LoopId> {
-        self.flow.loops.common(self.flow.loops.innermost(left), self.flow.loops.innermost(right))
+        self.flow.loops.common_ancestor(self.flow.loops.innermost(left), self.flow.loops.innermost(right))
     }
 
     /// Returns the number of iterations of each loop between a definition and the use with this index.
-    pub fn distance(&self, index: usize, reaching: Reaching) -> Distance {
-        if self.paper {
+    pub fn distance(&self, index: usize, reaching: ReachingDefinition) -> Distance {
+        if self.paper_mode {
             return Distance::new();
         }
         let loops = &self.flow.loops;
@@ -25,9 +25,9 @@ impl<'t> ValueContext<'t> {
         let defined = self.flow.effects.definitions[reaching.definition].position;
         // The common loops that carry the value, innermost first.
         let is_carrying = |&id: &LoopId| Some(id) != reaching.scope;
-        let carried = loops.chain(self.common_loop(use_position, defined)).take_while(is_carrying);
+        let carried = loops.self_and_ancestors(self.common_loop(use_position, defined)).take_while(is_carrying);
         let mut distance: Distance = carried.map(|id| (id, None)).collect();
-        while distance.last().is_some_and(|&(id, _)| !loops.loops[id].sequential) {
+        while distance.last().is_some_and(|&(id, _)| !loops.loops[id].is_sequential) {
             distance.pop();
         }
         // The value passes the back edge of the outermost loop, and the inner loops are left and entered again.
@@ -40,30 +40,34 @@ impl<'t> ValueContext<'t> {
 
     /// Like [`Self::distance`], but returns no fixed distance for a variable that is not redefined in every iteration,
     /// because its value may be several iterations old.
-    pub fn surest_distance(&self, index: usize, reaching: Reaching) -> Distance {
+    pub fn conservative_distance(&self, index: usize, reaching: ReachingDefinition) -> Distance {
         let variable = self.flow.effects.uses[index].variable;
         let mut distance = self.distance(index, reaching);
         for (id, iterations) in &mut distance {
-            *iterations = iterations.filter(|_| !self.may_keep(*id, variable));
+            *iterations = iterations.filter(|_| !self.may_keep_value(*id, variable));
         }
-        distance.extend(self.kept_in(index, reaching).map(|id| (id, None)));
+        distance.extend(self.loops_with_unknown_age(index, reaching).map(|id| (id, None)));
         distance
     }
 
     /// Returns the loops in which a definition reaches a use both within an iteration and from earlier ones, so that
     /// the value's age is unknown.
-    fn kept_in(&self, index: usize, reaching: Reaching) -> impl Iterator<Item = LoopId> + use<'_, 't> {
+    fn loops_with_unknown_age(
+        &self,
+        index: usize,
+        reaching: ReachingDefinition,
+    ) -> impl Iterator<Item = LoopId> + use<'_, 't> {
         let flow = self.flow;
         let usage = flow.effects.uses[index];
         let defined = flow.effects.definitions[reaching.definition].position;
         let is_direct =
-            flow.values.of_use[index].is_none_or(|value| matches!(flow.values.all[value], SsaValue::Defined(_)));
+            flow.values.value_by_use[index].is_none_or(|value| matches!(flow.values.all[value], SsaValue::Defined(_)));
         let innermost_loop = reaching.scope.filter(|_| !is_direct);
-        flow.loops.chain(innermost_loop).filter(move |&id| {
+        flow.loops.self_and_ancestors(innermost_loop).filter(move |&id| {
             let header = *flow.positions_of(id).start();
-            flow.loops.loops[id].sequential
-                && self.is_way_without(id, usage.variable, header, usage.position)
-                && self.is_way_without(id, usage.variable, defined, header)
+            flow.loops.loops[id].is_sequential
+                && self.has_kill_free_path(id, usage.variable, header, usage.position)
+                && self.has_kill_free_path(id, usage.variable, defined, header)
         })
     }
 }

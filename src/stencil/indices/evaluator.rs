@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use camfort_semantics::flow::{FlowPosition, canonical};
+use camfort_semantics::flow::{FlowPosition, canonical_symbol};
 use camfort_semantics::names::{ExpressionContext, PartClass, SymbolId};
 use camfort_semantics::sums::summands;
 use camfort_source::{Span, limits};
@@ -15,9 +15,9 @@ use camfort_syntax::intrinsics::{self, Evaluation};
 use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{Expression, ExpressionKind, Reference};
 
-use super::bounded::Bounded;
+use super::bounded::TrackedArray;
 use super::context::ValueContext;
-use super::index::{Index, IndexSelection, IndexSum, OpaqueDependencies, VALUES, combined};
+use super::index::{Index, IndexSelection, IndexSum, OpaqueDependencies, VALUES, scaled_sums};
 use super::opaque::{self, OpaqueKey, ReplacedValues};
 
 /// The maximum [size](opaque::size) of the values that are listed for a variable inside a non-linear part of an index.
@@ -47,19 +47,19 @@ impl<'a, 't> Evaluator<'a, 't> {
 
     /// Returns the values that an expression may have, at least one.
     pub fn evaluate(&self, expression: &Expression) -> Vec<Index> {
-        self.linear(expression).filter(|values| !values.is_empty()).unwrap_or_else(|| self.opaque(expression))
+        self.linear_values(expression).filter(|values| !values.is_empty()).unwrap_or_else(|| self.opaque(expression))
     }
 
     /// Returns the possible values of an expression as linear sums, or `None` if an integer overflows or there are too
     /// many values.
-    fn linear(&self, expression: &Expression) -> Option<Vec<Index>> {
+    fn linear_values(&self, expression: &Expression) -> Option<Vec<Index>> {
         let mut sum: Option<Vec<Index>> = None;
         for (summand, coefficient) in summands(expression, &|operand| self.constant_operand(operand))? {
             let values = self.summand(summand)?;
             sum = match sum {
                 None if coefficient == 1 => Some(values),
-                None => Some(combined(&[Index::default()], &values, coefficient)?),
-                Some(sum) => Some(combined(&sum, &values, coefficient)?),
+                None => Some(scaled_sums(&[Index::default()], &values, coefficient)?),
+                Some(sum) => Some(scaled_sums(&sum, &values, coefficient)?),
             };
         }
         sum
@@ -68,7 +68,7 @@ impl<'a, 't> Evaluator<'a, 't> {
     /// Returns the value of a constant expression, or of a scalar that has the same value on all paths.
     fn constant_operand(&self, operand: &Expression) -> Option<i64> {
         if as_name(operand).is_none() {
-            return self.context.constant(operand);
+            return self.context.integer_constant(operand);
         }
         let [value] = &self.summand(operand)?[..] else { return None };
         value.form.as_constant()
@@ -77,16 +77,16 @@ impl<'a, 't> Evaluator<'a, 't> {
     /// Returns the possible values of an expression that is not a sum.
     fn summand(&self, expression: &Expression) -> Option<Vec<Index>> {
         match &expression.kind {
-            ExpressionKind::Conditional(tests, last) if !self.values.paper => {
+            ExpressionKind::Conditional(tests, last) if !self.values.paper_mode => {
                 // Each test precedes the values that it selects.
                 let mut selection = IndexSelection::Always;
                 let mut cases = Vec::with_capacity(tests.len() + 1);
                 for (test, value) in tests {
-                    selection = selection.max(self.selects(test));
+                    selection = selection.max(self.condition_selection(test));
                     cases.push((value, selection));
                 }
                 cases.push((&**last, selection));
-                self.one_of(cases.into_iter())
+                self.alternative_values(cases.into_iter())
             }
             ExpressionKind::Reference(reference) => self.reference(expression, reference),
             ExpressionKind::Literal(_)
@@ -101,18 +101,18 @@ impl<'a, 't> Evaluator<'a, 't> {
             | ExpressionKind::PercentFunction(..)
             | ExpressionKind::Nil
             | ExpressionKind::Star
-            | ExpressionKind::Repeat(..) => Some(self.folded(expression)),
+            | ExpressionKind::Repeat(..) => Some(self.constant_or_opaque(expression)),
         }
     }
 
     /// Returns the possible values of all `cases`, which are alternative expressions of which a condition selects one.
-    pub(super) fn one_of<'e>(
+    pub(super) fn alternative_values<'e>(
         &self,
         cases: impl Iterator<Item = (&'e Expression, IndexSelection)>,
     ) -> Option<Vec<Index>> {
         let mut values = Vec::new();
         for (case, selection) in cases {
-            for mut value in self.linear(case)? {
+            for mut value in self.linear_values(case)? {
                 value.derivation.is_computed = true;
                 value.derivation.selection = value.derivation.selection.max(selection);
                 if !values.contains(&value) {
@@ -124,8 +124,8 @@ impl<'a, 't> Evaluator<'a, 't> {
     }
 
     /// Returns the value of an expression if it is constant, and otherwise the whole expression as one opaque atom.
-    pub(super) fn folded(&self, expression: &Expression) -> Vec<Index> {
-        match self.context.constant(expression) {
+    pub(super) fn constant_or_opaque(&self, expression: &Expression) -> Vec<Index> {
+        match self.context.integer_constant(expression) {
             Some(value) => vec![Index::constant(value)],
             None => self.opaque(expression),
         }
@@ -136,28 +136,30 @@ impl<'a, 't> Evaluator<'a, 't> {
             && part.lists.is_empty()
         {
             let symbol = self.context.resolved.symbol_at(self.context.statement, part.name.name);
-            return Some(match symbol.map(|symbol| (symbol, self.context.resolved.class_of(symbol, part))) {
-                Some((symbol, PartClass::Scalar | PartClass::Unknown)) => {
-                    let symbol = self.meant(symbol);
-                    self.variable(symbol).unwrap_or_else(|| vec![Index::variable(symbol)])
-                }
-                _ => self.folded(expression),
-            });
+            return Some(
+                match symbol.map(|symbol| (symbol, self.context.resolved.classify_first_part(symbol, part))) {
+                    Some((symbol, PartClass::Scalar | PartClass::Unknown)) => {
+                        let symbol = self.canonical_symbol(symbol);
+                        self.variable_values(symbol).unwrap_or_else(|| vec![Index::variable(symbol)])
+                    }
+                    _ => self.constant_or_opaque(expression),
+                },
+            );
         }
-        if self.values.paper {
+        if self.values.paper_mode {
             if let Some(inner) = self.modulo_argument(reference) {
-                return self.linear(inner);
+                return self.linear_values(inner);
             }
         } else if let Some((function, list)) = self.context.intrinsic(reference)
             && let Some(values) = self.border_function(function, list)
         {
             return Some(values);
-        } else if let Some((array, dimension)) = Bounded::of_inquiry(self.context, expression)
-            && self.context.constant(expression).is_none()
+        } else if let Some((array, dimension)) = TrackedArray::from_dimension_inquiry(self.context, expression)
+            && self.context.integer_constant(expression).is_none()
         {
-            return Some(vec![self.values.bounds.lower_bound(&array, dimension).index()]);
+            return Some(vec![self.values.lower_bounds.lower_bound(&array, dimension).to_index()]);
         }
-        Some(self.folded(expression))
+        Some(self.constant_or_opaque(expression))
     }
 
     /// Returns `e` for `mod(e, n)` or `modulo(e, n)`. This is used only to reproduce the results of CamFort.
@@ -173,17 +175,17 @@ impl<'a, 't> Evaluator<'a, 't> {
     }
 
     fn symbol(&self, name: camfort_syntax::Name) -> Option<SymbolId> {
-        Some(self.meant(self.context.resolved.symbol_at(self.context.statement, name)?))
+        Some(self.canonical_symbol(self.context.resolved.symbol_at(self.context.statement, name)?))
     }
 
     /// Returns the variable that a symbol denotes. An associate name of a whole variable is replaced by that variable,
     /// except in `paper` mode.
-    fn meant(&self, symbol: SymbolId) -> SymbolId {
-        if self.values.paper { symbol } else { canonical(self.context.resolved, symbol) }
+    fn canonical_symbol(&self, symbol: SymbolId) -> SymbolId {
+        if self.values.paper_mode { symbol } else { canonical_symbol(self.context.resolved, symbol) }
     }
 
     /// Returns the values that replace a scalar, or `None` if it stays symbolic.
-    fn variable(&self, symbol: SymbolId) -> Option<Vec<Index>> {
+    fn variable_values(&self, symbol: SymbolId) -> Option<Vec<Index>> {
         if let Some(bound) = self.bindings.and_then(|bindings| bindings.get(&symbol)) {
             return Some(bound.clone());
         }
@@ -200,7 +202,7 @@ impl<'a, 't> Evaluator<'a, 't> {
             if settled.iter().any(|span| span.encloses(inner.span)) {
                 return;
             }
-            if self.context.constant(inner).is_some() || self.context.is_inquiry(reference) {
+            if self.context.integer_constant(inner).is_some() || self.context.is_inquiry(reference) {
                 settled.push(inner.span);
             } else {
                 self.note_reference(reference, &mut dependencies, &mut replaced);
@@ -209,7 +211,7 @@ impl<'a, 't> Evaluator<'a, 't> {
         // The same text is a different index if its variables have different values.
         let mut meanings = Vec::new();
         for symbol in replaced {
-            let values = self.variable(symbol).unwrap_or_default();
+            let values = self.variable_values(symbol).unwrap_or_default();
             values.iter().for_each(|value| {
                 dependencies.variables.extend(value.variables());
                 dependencies.add(&value.inside);
@@ -248,7 +250,7 @@ impl<'a, 't> Evaluator<'a, 't> {
                 }
                 PartClass::Scalar | PartClass::Substring | PartClass::Unknown => {
                     let is_name = reference.parts.len() == 1;
-                    if is_name && self.variable(symbol).is_some() {
+                    if is_name && self.variable_values(symbol).is_some() {
                         replaced.insert(symbol);
                     } else {
                         dependencies.variables.insert(symbol);

@@ -96,7 +96,7 @@ pub enum IndexSelection {
 
 impl Derivation {
     /// Combines the derivations of two operands.
-    fn and(self, other: Derivation) -> Derivation {
+    fn combine(self, other: Derivation) -> Derivation {
         Derivation {
             is_computed: self.is_computed || other.is_computed,
             at_border: self.at_border || other.at_border,
@@ -134,10 +134,13 @@ impl Index {
     }
 
     /// Returns `self + factor * other`, or `None` on overflow.
-    pub fn plus(&self, other: &Index, factor: i64) -> Option<Index> {
+    pub fn plus_scaled(&self, other: &Index, factor: i64) -> Option<Index> {
         let form = self.form.clone().checked_add_multiple(&other.form, factor)?;
-        let mut sum =
-            Index { form, inside: OpaqueDependencies::default(), derivation: self.derivation.and(other.derivation) };
+        let mut sum = Index {
+            form,
+            inside: OpaqueDependencies::default(),
+            derivation: self.derivation.combine(other.derivation),
+        };
         // Terms that cancel out do not count.
         if !sum.is_linear() {
             sum.inside = self.inside.clone();
@@ -160,9 +163,9 @@ impl OpaqueDependencies {
 
 /// Returns all sums of a left value and `factor` times a right value. If both sides have several values, the values
 /// must originate in the same basic blocks, and only values from the same block are added.
-pub fn combined(left: &[Index], right: &[Index], factor: i64) -> Option<Vec<Index>> {
+pub fn scaled_sums(left: &[Index], right: &[Index], factor: i64) -> Option<Vec<Index>> {
     if let ([left_value], [right_value]) = (left, right) {
-        return Some(vec![left_value.plus(right_value, factor)?]);
+        return Some(vec![left_value.plus_scaled(right_value, factor)?]);
     }
     let origins = |values: &[Index]| values.iter().map(|value| value.derivation.origin).collect::<Vec<_>>();
     let is_paired = are_paired(&origins(left), &origins(right))?;
@@ -170,7 +173,7 @@ pub fn combined(left: &[Index], right: &[Index], factor: i64) -> Option<Vec<Inde
     for left_value in left {
         for right_value in right {
             if !is_paired || left_value.derivation.origin == right_value.derivation.origin {
-                let sum = left_value.plus(right_value, factor)?;
+                let sum = left_value.plus_scaled(right_value, factor)?;
                 if !sums.contains(&sum) {
                     sums.push(sum);
                 }

@@ -5,23 +5,23 @@
 
 use std::cmp::Ordering;
 
-use camfort_semantics::flow::{DefinitionKind, FlowPosition, LoopId, Reaching};
+use camfort_semantics::flow::{DefinitionKind, FlowPosition, LoopId, ReachingDefinition};
 use camfort_syntax::{
     BinaryOperator, ConstructKind, Expression, ExpressionKind, StatementId, StatementKind, UnaryOperator,
 };
 
 use super::context::ValueContext;
 use super::evaluator::Evaluator;
-use super::index::{IndexAtom, IndexSum, combined};
+use super::index::{IndexAtom, IndexSum, scaled_sums};
 
 impl ValueContext<'_> {
     /// Returns the loops in which no value of an earlier iteration reaches a use, because one of the use's reaching
     /// `definitions` overwrites that value.
-    pub fn overwriting_loops(&self, use_position: FlowPosition, definitions: &[Reaching]) -> Vec<LoopId> {
-        let overwrites = |reaching: &Reaching| {
+    pub fn overwriting_loops(&self, use_position: FlowPosition, definitions: &[ReachingDefinition]) -> Vec<LoopId> {
+        let overwrites = |reaching: &ReachingDefinition| {
             let definition = self.flow.effects.definitions[reaching.definition];
             let position = definition.position;
-            if definition.kind != DefinitionKind::Assigned || position >= use_position {
+            if definition.kind != DefinitionKind::Assignment || position >= use_position {
                 return None;
             }
             let id = self.flow.loops.innermost(position)?;
@@ -59,7 +59,7 @@ impl ValueContext<'_> {
         }
         let guard = guard?;
         let end_of_block = construct.branch_end(assignment);
-        let kind_of = |index: usize| self.tree.statements[StatementId::new(index)].kind.executed();
+        let kind_of = |index: usize| self.tree.statements[StatementId::new(index)].kind.executed_statement();
         // An EXIT can leave an IF construct before the assignment, and a label after it can be the target of a jump.
         if (guard.index()..assignment.index()).any(|index| matches!(kind_of(index), StatementKind::Exit(Some(_)))) {
             return None;
@@ -78,17 +78,19 @@ impl ValueContext<'_> {
         else {
             return matches!(kind, StatementKind::Else(_)).then_some(true);
         };
-        Evaluator::new(self, self.flow.position(statement)?).truth_after_first(id, condition)
+        Evaluator::new(self, self.flow.position(statement)?).truth_after_first_iteration(id, condition)
     }
 }
 
 impl Evaluator<'_, '_> {
     /// Returns the value that a condition has in all iterations of a loop after the first, if it has one.
     #[expect(clippy::wildcard_enum_match_arm, reason = "the value of any other condition is unknown")]
-    fn truth_after_first(&self, id: LoopId, condition: &Expression) -> Option<bool> {
+    fn truth_after_first_iteration(&self, id: LoopId, condition: &Expression) -> Option<bool> {
         let operations = match &condition.kind {
-            ExpressionKind::Parenthesised(inner) => return self.truth_after_first(id, inner),
-            ExpressionKind::Unary(UnaryOperator::Not, inner) => return Some(!self.truth_after_first(id, inner)?),
+            ExpressionKind::Parenthesised(inner) => return self.truth_after_first_iteration(id, inner),
+            ExpressionKind::Unary(UnaryOperator::Not, inner) => {
+                return Some(!self.truth_after_first_iteration(id, inner)?);
+            }
             ExpressionKind::Binary(operations) => operations,
             _ => return None,
         };
@@ -97,7 +99,8 @@ impl Evaluator<'_, '_> {
             _ if operations.rest.iter().any(|(next_operator, _)| next_operator != operator) => return None,
             BinaryOperator::And | BinaryOperator::Or => {
                 let decisive = *operator == BinaryOperator::Or;
-                let values: Vec<_> = operations.operands().map(|operand| self.truth_after_first(id, operand)).collect();
+                let values: Vec<_> =
+                    operations.operands().map(|operand| self.truth_after_first_iteration(id, operand)).collect();
                 let is_decided = values.contains(&Some(decisive));
                 return (is_decided || !values.contains(&None)).then_some(is_decided == decisive);
             }
@@ -120,11 +123,12 @@ impl Evaluator<'_, '_> {
     /// both are constants.
     fn difference_in_second_iteration(&self, id: LoopId, left: &Expression, right: &Expression) -> Option<(i64, i64)> {
         let [variable] = self.values.flow.loops.loops[id].variables.as_slice() else { return None };
-        let [difference] = &combined(&self.evaluate(left), &self.evaluate(right), -1)?[..] else { return None };
-        let (first, _) = self.values.bounds_of(id, variable.symbol)?;
+        let [difference] = &scaled_sums(&self.evaluate(left), &self.evaluate(right), -1)?[..] else { return None };
+        let (first, _) = self.values.counter_bounds(id, variable.symbol)?;
         // A periodic or clamped index has another value at the border than its normal form says.
         let is_exact = !difference.derivation.at_border && !first.derivation.at_border;
-        if !is_exact || !first.is_linear() || first.variables().any(|symbol| self.values.may_change(id, symbol)) {
+        if !is_exact || !first.is_linear() || first.variables().any(|symbol| self.values.may_change_in_loop(id, symbol))
+        {
             return None;
         }
         let counter = IndexAtom::Variable(variable.symbol);

@@ -29,13 +29,13 @@ mod opaque;
 mod ring;
 mod scalar_values;
 
-pub use bounded::{Bounded, BoundedKey};
+pub use bounded::{TrackedArray, TrackedArrayKey};
 pub use bounds::{LowerBound, LowerBounds};
 pub use context::ValueContext;
 pub use distance::Distance;
 pub use evaluator::{Bindings, Evaluator};
 pub use index::{
-    Derivation, Index, IndexAtom, IndexSelection, IndexSum, OpaqueDependencies, are_paired, combined, computed,
+    Derivation, Index, IndexAtom, IndexSelection, IndexSum, OpaqueDependencies, are_paired, computed, scaled_sums,
 };
 pub use memo::ScalarMemo;
 pub use opaque::{OpaqueKey, ReplacedValues};

@@ -4,7 +4,7 @@
 //! `mod(i, n) + 1` is the next position if *i* runs from 1 to *n*. If *i* runs to `n*m`, or is also divided by *n*, the
 //! remainder and the quotient instead unpack two indices from one.
 
-use camfort_semantics::flow::{LoopId, canonical};
+use camfort_semantics::flow::{LoopId, canonical_symbol};
 use camfort_semantics::names::SymbolId;
 use camfort_syntax::visit::{walk_expressions, walk_subexpressions};
 use camfort_syntax::{
@@ -18,9 +18,9 @@ use super::index::{Index, IndexSum};
 impl Evaluator<'_, '_> {
     /// Returns whether the enclosing loop with the counter `symbol` provably covers at most one period of length
     /// `size`, so that `mod(i, size)` is a periodic index.
-    pub(super) fn goes_round_once(&self, symbol: SymbolId, size: &Index) -> bool {
+    pub(super) fn covers_at_most_one_period(&self, symbol: SymbolId, size: &Index) -> bool {
         let values = self.values;
-        let Some(id) = values.loop_of(self.position, symbol) else { return false };
+        let Some(id) = values.loop_with_counter(self.position, symbol) else { return false };
         values.spans_at_most(id, symbol, size) && !values.is_divided(id, symbol, &size.form)
     }
 }
@@ -32,28 +32,28 @@ impl ValueContext<'_> {
         let Some(variable) = flow_loop.variables.iter().find(|variable| variable.symbol == symbol) else {
             return false;
         };
-        let Some((first, last)) = self.bounds_of(id, symbol) else { return false };
+        let Some((first, last)) = self.counter_bounds(id, symbol) else { return false };
         let (lowest, highest) = match variable.step {
             Some(step) if step > 0 => (first, last),
             Some(_) => (last, first),
             None => return false,
         };
-        let left = size.plus(&highest, -1).and_then(|left| left.plus(&lowest, 1));
+        let left = size.plus_scaled(&highest, -1).and_then(|left| left.plus_scaled(&lowest, 1));
         left.and_then(|left| left.form.as_constant()).is_some_and(|left| left >= 1)
     }
 
     /// Returns the first and the last value of a loop's variable.
     #[expect(clippy::wildcard_enum_match_arm, reason = "of any other loop no bounds are known")]
-    pub(super) fn bounds_of(&self, id: LoopId, symbol: SymbolId) -> Option<(Index, Index)> {
+    pub(super) fn counter_bounds(&self, id: LoopId, symbol: SymbolId) -> Option<(Index, Index)> {
         let flow_loop = &self.flow.loops.loops[id];
         let (lower, upper) = match &self.tree.statements[flow_loop.header].kind {
             StatementKind::Do { control: DoControl::Counted { lower, upper, .. }, .. } => (&**lower, &**upper),
             StatementKind::Do { control: DoControl::Concurrent(header), .. }
             | StatementKind::ForallConstruct(header)
-            | StatementKind::Forall { header, .. } => self.bounds_in(id, header, symbol)?,
+            | StatementKind::Forall { header, .. } => self.concurrent_bounds(id, header, symbol)?,
             _ => return None,
         };
-        let evaluator = Evaluator::new(self, flow_loop.first);
+        let evaluator = Evaluator::new(self, flow_loop.first_position);
         let value = |bound: &Expression| {
             let mut values = evaluator.evaluate(bound);
             values.pop().filter(|_| values.is_empty())
@@ -61,7 +61,7 @@ impl ValueContext<'_> {
         Some((value(lower)?, value(upper)?))
     }
 
-    fn bounds_in<'h>(
+    fn concurrent_bounds<'h>(
         &self,
         id: LoopId,
         header: &'h ConcurrentHeader,
@@ -96,7 +96,7 @@ impl ValueContext<'_> {
                 for (index, (operator, divisor)) in operations.rest.iter().enumerate() {
                     let mut divided = operations.operands().take(index + 1);
                     if *operator == BinaryOperator::Divide
-                        && divided.any(|operand| self.names(statement, operand, symbol))
+                        && divided.any(|operand| self.mentions(statement, operand, symbol))
                     {
                         divisors.extend(evaluator.evaluate(divisor).into_iter().map(|value| value.form));
                     }
@@ -108,14 +108,14 @@ impl ValueContext<'_> {
     }
 
     /// Whether an expression names a variable.
-    fn names(&self, statement: StatementId, expression: &Expression, symbol: SymbolId) -> bool {
+    fn mentions(&self, statement: StatementId, expression: &Expression, symbol: SymbolId) -> bool {
         let mut is_mentioned = false;
         walk_subexpressions(expression, &mut |inner| {
             if let ExpressionKind::Reference(reference) = &inner.kind
                 && let Some(name) = reference.as_name()
                 && let Some(referenced_symbol) = self.resolved.symbol_at(statement, name.name)
             {
-                is_mentioned |= canonical(self.resolved, referenced_symbol) == symbol;
+                is_mentioned |= canonical_symbol(self.resolved, referenced_symbol) == symbol;
             }
         });
         is_mentioned

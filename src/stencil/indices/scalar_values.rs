@@ -6,7 +6,9 @@
 
 use std::rc::Rc;
 
-use camfort_semantics::flow::{DefinitionKind, FlowPosition, LoopId, Reaching, VariableId, canonical, selector_of};
+use camfort_semantics::flow::{
+    DefinitionKind, FlowPosition, LoopId, ReachingDefinition, VariableId, canonical_symbol, selector_of,
+};
 use camfort_semantics::names::{Symbol, SymbolId, SymbolKind};
 use camfort_source::limits;
 use camfort_syntax::visit::walk_subexpressions;
@@ -23,7 +25,7 @@ const DEPTH: usize = 64;
 const QUESTIONS: usize = 1 << 16;
 /// The smallest difference between two values of a scalar for which one value counts as a periodic wrap-around of the
 /// other.
-const SMALLEST_TURN: i64 = 4;
+const MIN_WRAP_DISTANCE: i64 = 4;
 
 /// The part of the program in which a variable must be invariant to stay symbolic.
 #[derive(Clone, Copy)]
@@ -36,12 +38,12 @@ enum LoopOrUnit {
 
 impl ValueContext<'_> {
     /// Returns whether a variable is the counter of a loop around a position.
-    pub fn is_counted(&self, position: FlowPosition, symbol: SymbolId) -> bool {
-        self.loop_of(position, symbol).is_some()
+    pub fn is_loop_counter(&self, position: FlowPosition, symbol: SymbolId) -> bool {
+        self.loop_with_counter(position, symbol).is_some()
     }
 
     /// Returns the loop around a position whose counter is the given variable.
-    pub(super) fn loop_of(&self, position: FlowPosition, symbol: SymbolId) -> Option<LoopId> {
+    pub(super) fn loop_with_counter(&self, position: FlowPosition, symbol: SymbolId) -> Option<LoopId> {
         let mut counters = self.flow.induction_variables(self.flow.loops.innermost(position));
         counters.find(|(_, variable)| variable.symbol == symbol).map(|(id, _)| id)
     }
@@ -54,70 +56,73 @@ impl ValueContext<'_> {
     /// Returns whether the unit is being summarised for its callers and the variable is a dummy argument that the unit
     /// never changes.
     pub fn is_fixed_dummy(&self, symbol: SymbolId) -> bool {
-        self.summarises && self.resolved.symbol(symbol).is_dummy && !self.changes(LoopOrUnit::Unit, symbol)
+        self.is_summarising && self.resolved.symbol(symbol).is_dummy && !self.changes(LoopOrUnit::Unit, symbol)
     }
 
     /// Returns the loop or unit in which a change of a variable affects an index at this position.
-    fn extent(&self, position: FlowPosition) -> Option<LoopOrUnit> {
-        match self.flow.loops.chain(self.flow.loops.innermost(position)).last() {
-            _ if self.summarises => Some(LoopOrUnit::Unit),
+    fn invariance_scope(&self, position: FlowPosition) -> Option<LoopOrUnit> {
+        match self.flow.loops.self_and_ancestors(self.flow.loops.innermost(position)).last() {
+            _ if self.is_summarising => Some(LoopOrUnit::Unit),
             outermost => outermost.map(LoopOrUnit::Loop),
         }
     }
 
     /// Returns whether a scalar may keep its value through a whole iteration, because some path does not certainly
     /// define it.
-    pub fn may_keep(&self, id: LoopId, variable: VariableId) -> bool {
+    pub fn may_keep_value(&self, id: LoopId, variable: VariableId) -> bool {
         let header = *self.flow.positions_of(id).start();
-        self.is_way_without(id, variable, header, header)
+        self.has_kill_free_path(id, variable, header, header)
     }
 
     /// Returns whether a path within one iteration leads from one position to another without certainly defining a
     /// scalar.
-    pub fn is_way_without(&self, id: LoopId, variable: VariableId, from: FlowPosition, to: FlowPosition) -> bool {
-        let mut cache = self.memo.ways.borrow_mut();
-        *cache.entry((id, variable, from, to)).or_insert_with(|| self.flow.is_way_without(id, variable, from, to))
+    pub fn has_kill_free_path(&self, id: LoopId, variable: VariableId, from: FlowPosition, to: FlowPosition) -> bool {
+        let mut cache = self.memo.kill_free_paths.borrow_mut();
+        *cache.entry((id, variable, from, to)).or_insert_with(|| self.flow.has_kill_free_path(id, variable, from, to))
     }
 
     /// Returns the values of a scalar at a position, if it varies and all its values are known.
     pub fn scalar_values(&self, position: FlowPosition, symbol: SymbolId) -> Option<Rc<[Index]>> {
-        if self.paper {
+        if self.paper_mode {
             return None;
         }
-        let symbol = canonical(self.resolved, symbol);
+        let symbol = canonical_symbol(self.resolved, symbol);
         let variable = self.resolved.symbol(symbol);
         let is_associated = matches!(variable.kind, SymbolKind::AssociateName { .. });
         let may_be_index = variable.shape.is_none() && (is_associated || self.is_integer(symbol));
-        if !may_be_index || self.is_counted(position, symbol) {
+        if !may_be_index || self.is_loop_counter(position, symbol) {
             return None;
         }
-        let extent = self.extent(position)?;
+        let extent = self.invariance_scope(position)?;
         let key = (position, symbol);
-        if let Some(cached_values) = self.memo.known.borrow().get(&key) {
+        if let Some(cached_values) = self.memo.values.borrow().get(&key) {
             return cached_values.clone();
         }
-        if !is_associated && (!self.changes(extent, symbol) || self.changes_unseen(extent, symbol)) {
+        if !is_associated && (!self.changes(extent, symbol) || self.may_change_indirectly(extent, symbol)) {
             return None;
         }
-        let query_count = self.memo.asked.get() + 1;
-        self.memo.asked.set(query_count);
+        let query_count = self.memo.query_count.get() + 1;
+        self.memo.query_count.set(query_count);
         if limits::exceeds!(query_count, QUESTIONS) || limits::exceeds!(self.memo.in_progress.borrow().len(), DEPTH) {
-            self.memo.cut.borrow_mut().extend(self.memo.in_progress.borrow().iter());
+            self.memo.abandoned_queries.borrow_mut().extend(self.memo.in_progress.borrow().iter());
             return None;
         }
         if !self.memo.in_progress.borrow_mut().insert(key) {
             // The variable depends on itself.
             return None;
         }
-        let values =
-            if is_associated { self.selected(position, symbol) } else { self.defined(position, symbol, extent) };
+        let values = if is_associated {
+            self.selected(position, symbol)
+        } else {
+            self.reaching_values(position, symbol, extent)
+        };
         self.memo.in_progress.borrow_mut().remove(&key);
         let values: Option<Rc<[Index]>> = values.map(Rc::from);
         // Cache incomplete results too, or a forking chain would use the whole budget. They are valid only for the
         // current query, because a direct query may get further.
-        let mut cache = self.memo.known.borrow_mut();
+        let mut cache = self.memo.values.borrow_mut();
         if self.memo.in_progress.borrow().is_empty() {
-            self.memo.cut.borrow_mut().drain(..).for_each(|cut| drop(cache.remove(&cut)));
+            self.memo.abandoned_queries.borrow_mut().drain(..).for_each(|cut| drop(cache.remove(&cut)));
         }
         cache.insert(key, values.clone());
         values
@@ -130,26 +135,26 @@ impl ValueContext<'_> {
         let position = self.flow.position(statement)?;
         let values = Evaluator::new(self, position).evaluate(selector);
         let values = computed(values, false);
-        values.iter().all(|value| self.is_settled(use_position, position, value)).then_some(values)
+        values.iter().all(|value| self.has_same_meaning(use_position, position, value)).then_some(values)
     }
 
     /// Returns the values that the reaching assignments give to a scalar at a position.
-    fn defined(&self, position: FlowPosition, symbol: SymbolId, extent: LoopOrUnit) -> Option<Vec<Index>> {
+    fn reaching_values(&self, position: FlowPosition, symbol: SymbolId, extent: LoopOrUnit) -> Option<Vec<Index>> {
         let variable = self.flow.effects.variables.get(symbol, Vec::new())?;
         let mut uses = self.flow.uses_at(position);
         let use_index = uses.find(|&index| self.flow.effects.uses[index].variable == variable)?;
-        if self.may_change_first(position, variable) {
+        if self.may_change_in_condition(position, variable) {
             return None;
         }
         let reaching = self.definitions_at_most(use_index, VALUES)?;
         let mut values: Vec<Index> = Vec::new();
         for &reaching_definition in &reaching {
             let defined = self.flow.effects.definitions[reaching_definition.definition].position;
-            let distance = self.surest_distance(use_index, reaching_definition);
+            let distance = self.conservative_distance(use_index, reaching_definition);
             let is_same_execution = distance.is_empty() && self.is_inside_loop_of(position, defined);
             let is_one_of_several = reaching.len() > 1;
             let selection = if is_one_of_several { self.selection(defined, position) } else { IndexSelection::Always };
-            for mut value in self.assigned(position, symbol, reaching_definition, &distance, extent)? {
+            for mut value in self.assigned_values(position, symbol, reaching_definition, &distance, extent)? {
                 if !is_same_execution {
                     // The origin of an earlier value does not pair it with other values.
                     value.derivation.origin = None;
@@ -173,7 +178,7 @@ impl ValueContext<'_> {
     }
 
     /// Whether the condition of a one-line IF may change a variable before its action uses it.
-    fn may_change_first(&self, position: FlowPosition, variable: VariableId) -> bool {
+    fn may_change_in_condition(&self, position: FlowPosition, variable: VariableId) -> bool {
         let id = self.flow.statements[position];
         let is_conditional = matches!(
             self.tree.statements[id].kind,
@@ -182,17 +187,17 @@ impl ValueContext<'_> {
         is_conditional
             && self.flow.effects.definitions_at(position).iter().any(|definition| {
                 definition.variable == variable
-                    && matches!(definition.kind, DefinitionKind::Passed | DefinitionKind::Other)
+                    && matches!(definition.kind, DefinitionKind::FunctionArgument | DefinitionKind::Other)
             })
     }
 
     /// Returns the values that one reaching assignment gives, adjusted for the number of iterations between the
     /// assignment and the use.
-    fn assigned(
+    fn assigned_values(
         &self,
         position: FlowPosition,
         symbol: SymbolId,
-        reaching: Reaching,
+        reaching: ReachingDefinition,
         distance: &[(LoopId, Option<i64>)],
         extent: LoopOrUnit,
     ) -> Option<Vec<Index>> {
@@ -205,19 +210,19 @@ impl ValueContext<'_> {
             let fixed = Index::opaque(OpaqueKey::Assigned(symbol, defined), OpaqueDependencies::default());
             return Some(vec![fixed]);
         }
-        if definition.kind != DefinitionKind::Assigned {
+        if definition.kind != DefinitionKind::Assignment {
             return None;
         }
         let (_, value) = self.assignment(defined)?;
-        let wraps = distance.is_empty() && self.moves_itself(defined, symbol, value);
+        let wraps = distance.is_empty() && self.is_variable_self_shift(defined, symbol, value);
         let mut values = computed(Evaluator::new(self, defined).evaluate(value), false);
         for value in &mut values {
-            if !self.is_settled(position, defined, value) {
+            if !self.has_same_meaning(position, defined, value) {
                 return None;
             }
             value.derivation.wraps |= wraps;
             for &(id, iterations) in distance {
-                self.shift(value, id, iterations)?;
+                self.shift_by_iterations(value, id, iterations)?;
             }
         }
         Some(values)
@@ -225,35 +230,35 @@ impl ValueContext<'_> {
 
     /// Returns whether a value computed at `defined` has the same meaning at `position`. Each of its variables must be
     /// unchanged, or be the counter of a loop around both positions.
-    pub fn is_settled(&self, position: FlowPosition, defined: FlowPosition, value: &Index) -> bool {
+    pub fn has_same_meaning(&self, position: FlowPosition, defined: FlowPosition, value: &Index) -> bool {
         let common = self.common_loop(position, defined);
-        let extent = self.extent(defined);
-        value.variables().all(|symbol| match self.loop_of(defined, symbol) {
-            Some(counting) => self.flow.loops.chain(common).any(|id| id == counting),
+        let extent = self.invariance_scope(defined);
+        value.variables().all(|symbol| match self.loop_with_counter(defined, symbol) {
+            Some(counting) => self.flow.loops.self_and_ancestors(common).any(|id| id == counting),
             None => {
                 let changes = extent.is_some_and(|extent| self.changes(extent, symbol));
-                !changes && !self.is_counted(position, symbol)
+                !changes && !self.is_loop_counter(position, symbol)
             }
         })
     }
 
     /// Returns whether a value is invariant in all loops around a position.
     pub fn is_invariant(&self, position: FlowPosition, value: &Index) -> bool {
-        let Some(extent) = self.extent(position) else { return true };
+        let Some(extent) = self.invariance_scope(position) else { return true };
         let mut symbols = value.variables().chain(value.inside.arrays.iter().copied());
         !value.inside.calls && !symbols.any(|symbol| self.changes(extent, symbol))
     }
 
     /// Rewrites a value that was computed some `iterations` earlier in terms of the current loop counter: with step 1,
     /// `i` from the previous iteration becomes `i - 1`.
-    fn shift(&self, value: &mut Index, id: LoopId, iterations: Option<i64>) -> Option<()> {
+    fn shift_by_iterations(&self, value: &mut Index, id: LoopId, iterations: Option<i64>) -> Option<()> {
         for variable in &self.flow.loops.loops[id].variables {
             if value.inside.variables.contains(&variable.symbol) {
                 return None;
             }
             let coefficient = value.form.coefficient(&IndexAtom::Variable(variable.symbol));
             if coefficient != 0 {
-                let displacement = variable.advance(iterations?)?.checked_mul(coefficient)?;
+                let displacement = variable.change_over(iterations?)?.checked_mul(coefficient)?;
                 let form = std::mem::take(&mut value.form);
                 value.form = form.checked_add_constant(displacement.checked_neg()?)?;
             }
@@ -263,14 +268,14 @@ impl ValueContext<'_> {
 
     /// Returns whether an assignment shifts a scalar by a variable or a named constant, as in a periodic wrap-around:
     /// `im = im + n`.
-    fn moves_itself(&self, position: FlowPosition, symbol: SymbolId, value: &Expression) -> bool {
+    fn is_variable_self_shift(&self, position: FlowPosition, symbol: SymbolId, value: &Expression) -> bool {
         let statement = self.flow.statements[position];
         let ExpressionKind::Binary(..) = value.kind else { return false };
         let (mut mentions_itself, mut mentions_other) = (false, false);
         walk_subexpressions(value, &mut |inner| {
             if let ExpressionKind::Reference(reference) = &inner.kind {
                 let first = reference.parts.first().and_then(|part| self.resolved.symbol_at(statement, part.name.name));
-                match first.map(|first| canonical(self.resolved, first) == symbol) {
+                match first.map(|first| canonical_symbol(self.resolved, first) == symbol) {
                     Some(true) => mentions_itself = true,
                     _ => mentions_other = true,
                 }
@@ -281,14 +286,14 @@ impl ValueContext<'_> {
 
     /// Returns whether a variable or array may change in a loop or unit, directly or through an alias.
     fn changes(&self, extent: LoopOrUnit, symbol: SymbolId) -> bool {
-        let symbol = canonical(self.resolved, symbol);
+        let symbol = canonical_symbol(self.resolved, symbol);
         let variable = self.resolved.symbol(symbol);
         if let SymbolKind::AssociateName { statement, .. } = variable.kind {
             // The name stands for an expression, evaluated where the construct begins.
-            let is_inside = self.flow.position(statement).is_some_and(|position| self.is_in(extent, position));
+            let is_inside = self.flow.position(statement).is_some_and(|position| self.is_in_scope(extent, position));
             return is_inside || self.is_changed(extent, symbol);
         }
-        self.is_changed(extent, symbol) || self.changes_unseen(extent, symbol)
+        self.is_changed(extent, symbol) || self.may_change_indirectly(extent, symbol)
     }
 
     /// Returns whether a variable may change anywhere in the unit.
@@ -297,11 +302,11 @@ impl ValueContext<'_> {
     }
 
     /// Returns whether a variable may change in a loop.
-    pub fn may_change(&self, outermost: LoopId, symbol: SymbolId) -> bool {
+    pub fn may_change_in_loop(&self, outermost: LoopId, symbol: SymbolId) -> bool {
         self.changes(LoopOrUnit::Loop(outermost), symbol)
     }
 
-    fn is_in(&self, extent: LoopOrUnit, position: FlowPosition) -> bool {
+    fn is_in_scope(&self, extent: LoopOrUnit, position: FlowPosition) -> bool {
         match extent {
             LoopOrUnit::Loop(id) => self.flow.positions_of(id).contains(&position),
             LoopOrUnit::Unit => true,
@@ -316,15 +321,15 @@ impl ValueContext<'_> {
     }
 
     /// Returns whether a variable may change other than through its own name in this unit.
-    fn changes_unseen(&self, extent: LoopOrUnit, symbol: SymbolId) -> bool {
+    fn may_change_indirectly(&self, extent: LoopOrUnit, symbol: SymbolId) -> bool {
         let variable = self.resolved.symbol(symbol);
         // Any procedure can change COMMON and module variables, and internal procedures can change their host's.
         let is_shared = variable.in_common || variable.use_associated || variable.is_doubtful;
         let by_calls = (is_shared || self.changed_by_internal.contains(&symbol)) && variable.intent != Some(Intent::In);
         let has_other_names =
-            |candidate: &Symbol| candidate.equivalenced || candidate.is_pointer || candidate.is_target;
+            |candidate: &Symbol| candidate.is_equivalenced || candidate.is_pointer || candidate.is_target;
         let calls = || match extent {
-            LoopOrUnit::Loop(id) => self.flow.calls_in(id),
+            LoopOrUnit::Loop(id) => self.flow.has_impure_call_in(id),
             LoopOrUnit::Unit => !self.flow.effects.calls.is_empty(),
         };
         let others_change = || match extent {
@@ -345,7 +350,7 @@ fn without_wraps(mut values: Vec<Index>) -> Vec<Index> {
     let (Some(wrapped_distance), Some(unwrapped_distance)) = (nearest(true).min(), nearest(false).max()) else {
         return values;
     };
-    let is_wrap_around = wrapped_distance.abs_diff(unwrapped_distance) >= SMALLEST_TURN.unsigned_abs();
+    let is_wrap_around = wrapped_distance.abs_diff(unwrapped_distance) >= MIN_WRAP_DISTANCE.unsigned_abs();
     // A step that data selects is a real offset, and not a wrap-around.
     let by_data = values.iter().any(|value| value.derivation.selection == IndexSelection::Data);
     if is_wrap_around && !by_data && values.iter().all(|value| value.form.has_same_terms(&values[0].form)) {

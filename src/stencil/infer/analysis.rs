@@ -2,19 +2,19 @@
 
 use std::path::Path;
 
-use camfort_diagnostics::edit::wrapped;
+use camfort_diagnostics::edit::wrap_insertions;
 use camfort_diagnostics::{Finding, Rule, Severity};
 use camfort_project::analysis::{Analysis, Context};
 use camfort_project::workspace::{FileView, PerFile, SummaryLookup, analyse_branches};
 use camfort_source::SourceNote;
 use camfort_syntax::Tree;
 
-use super::included::{Agreement, IncludedInsertions, Inclusion, inclusions};
+use super::included::{IncludedInsertions, Inclusion, InclusionAgreement, inclusions};
 use super::outcome::InferOutcome;
 use super::{Inference, InferenceFilter, branches, insertions};
-use crate::check::{self, CheckRequest, Checked, Require};
-use crate::computations::FileFunctions;
-use crate::{Depth, StencilOptions, Stencils, rules, summarise};
+use crate::check::{self, CheckRequest, CheckedFile, Require};
+use crate::computations::FileReadSummaries;
+use crate::{AnalysisDepth, StencilOptions, Stencils, rules, summarise};
 
 /// The options of `infer`.
 #[derive(Clone, Debug)]
@@ -26,7 +26,7 @@ pub struct InferOptions {
     /// The maximum length of an inserted line.
     pub line_length: Option<usize>,
     /// The filter that restricts inference to a procedure, a range of lines or an array.
-    pub narrowing: InferenceFilter,
+    pub filter: InferenceFilter,
     /// Whether to annotate only the statements that read a neighbour, as the command does without `--all`.
     pub neighbours_only: bool,
 }
@@ -34,7 +34,7 @@ pub struct InferOptions {
 impl Default for InferOptions {
     fn default() -> Self {
         let (stencils, narrowing) = (StencilOptions::default(), InferenceFilter::default());
-        InferOptions { stencils, marker: '=', line_length: None, narrowing, neighbours_only: false }
+        InferOptions { stencils, marker: '=', line_length: None, filter: narrowing, neighbours_only: false }
     }
 }
 
@@ -44,7 +44,7 @@ pub struct Infer {
     stencils: Stencils,
     marker: char,
     line_length: Option<usize>,
-    narrowing: InferenceFilter,
+    filter: InferenceFilter,
     neighbours_only: bool,
     inclusions: PerFile<Vec<Inclusion>>,
 }
@@ -54,116 +54,125 @@ impl Analysis for Infer {
     /// The rules of all stencil analyses.
     const RULES: &'static [&'static Rule] = rules::ALL;
     type Options = InferOptions;
-    type Summary = FileFunctions;
+    type Summary = FileReadSummaries;
     type Outcome = InferOutcome;
 
     fn new(options: InferOptions) -> Self {
-        let InferOptions { stencils, marker, line_length, narrowing, neighbours_only } = options;
+        let InferOptions { stencils, marker, line_length, filter: narrowing, neighbours_only } = options;
         let inclusions = PerFile::default();
-        Infer { stencils: Stencils::new(stencils), marker, line_length, narrowing, neighbours_only, inclusions }
+        Infer { stencils: Stencils::new(stencils), marker, line_length, filter: narrowing, neighbours_only, inclusions }
     }
 
-    fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileFunctions>) -> FileFunctions {
+    fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
         summarise(view, summaries)
     }
 
-    fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileFunctions>) -> InferOutcome {
-        let (mut inference, mut checked) = self.look(view, context);
-        let included = self.agreed(view, context, &mut inference, &checked);
-        self.narrowing.apply(view.texts(), &mut inference);
-        let insertions = match checked.broken.is_empty() {
+    fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> InferOutcome {
+        let (mut inference, mut checked) = self.infer_and_check(view, context);
+        let included = self.agreed_included_insertions(view, context, &mut inference, &checked);
+        self.filter.apply(view.texts(), &mut inference);
+        let insertions = match checked.violated_rules.is_empty() {
             true => insertions(view.tree(), &inference, &checked.covered, self.marker),
             false => Vec::new(),
         };
         if !insertions.is_empty() {
-            warn_of_form(view.tree(), &mut checked.findings);
+            warn_of_guessed_form(view.tree(), &mut checked.findings);
         }
         InferOutcome {
             inference,
             findings: checked.findings,
-            insertions: wrapped(insertions, self.line_length),
+            insertions: wrap_insertions(insertions, self.line_length),
             included,
             covered: checked.covered,
-            forbidden_by: checked.broken.into_iter().map(|rule| rule.code).collect(),
+            blocking_rules: checked.violated_rules.into_iter().map(|rule| rule.code).collect(),
         }
     }
 
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> InferOutcome) -> InferOutcome {
         let (primary, other_outcomes) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
-        branches::merge(view, primary, other_outcomes)
+        branches::merge_configurations(view, primary, other_outcomes)
     }
 }
 
 impl Infer {
     /// Infers the specifications of a file, and checks its existing ones.
-    fn look(&self, view: &FileView<'_>, context: &Context<'_, FileFunctions>) -> (Inference, Checked) {
-        let file = self.stencils.file(view, context, Depth::Inference);
+    fn infer_and_check(
+        &self,
+        view: &FileView<'_>,
+        context: &Context<'_, FileReadSummaries>,
+    ) -> (Inference, CheckedFile) {
+        let file = self.stencils.analyse_file(view, context, AnalysisDepth::Inference);
         let request = CheckRequest {
             require: Require::Nothing,
             registry: self.stencils.options.rules,
             levels: &self.stencils.options.levels,
-            is_checked_itself: &|included| context.project.is_given(included),
-            only: None,
+            is_input_file: &|included| context.project.contains_file(included),
+            filter: None,
         };
         let scopes = file.scopes();
         let front_end = view.front_end_findings();
         let mut checked = check::check(file.check_input(&scopes), &mut self.stencils.solver(), request, front_end);
-        leave_checking_out(&mut checked);
+        remove_check_only_findings(&mut checked);
         let mut inference = file.inference;
         if self.neighbours_only {
-            inference.keep_neighbours();
+            inference.retain_neighbour_readers();
         }
         (inference, checked)
     }
 
     /// Returns the inferred comment lines for a file and for the files that it includes, in all preprocessor
     /// configurations. Returns `None` if errors in the file prevent insertions.
-    fn inclusions_of(&self, view: &FileView<'_>, context: &Context<'_, FileFunctions>) -> Option<Vec<Inclusion>> {
+    fn all_inclusions(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> Option<Vec<Inclusion>> {
         let mut inclusions = Vec::new();
         for view in view.configurations() {
             let summaries = context.summaries.in_configuration(view.configuration());
-            let (inference, checked) = self.look(&view, &Context { summaries, ..*context });
-            inclusions.extend(self.inclusions_in(&view, &inference, &checked)?);
+            let (inference, checked) = self.infer_and_check(&view, &Context { summaries, ..*context });
+            inclusions.extend(self.configuration_inclusions(&view, &inference, &checked)?);
         }
         Some(inclusions)
     }
 
-    fn inclusions_in(&self, view: &FileView<'_>, inference: &Inference, checked: &Checked) -> Option<Vec<Inclusion>> {
-        checked.broken.is_empty().then(|| inclusions(view.tree(), inference, &checked.covered, self.marker))
+    fn configuration_inclusions(
+        &self,
+        view: &FileView<'_>,
+        inference: &Inference,
+        checked: &CheckedFile,
+    ) -> Option<Vec<Inclusion>> {
+        checked.violated_rules.is_empty().then(|| inclusions(view.tree(), inference, &checked.covered, self.marker))
     }
 
     /// Removes each inferred specification in an included file unless all including files infer the same one. Returns
     /// the comment lines to insert into the included files.
-    fn agreed(
+    fn agreed_included_insertions(
         &self,
         view: &FileView<'_>,
-        context: &Context<'_, FileFunctions>,
+        context: &Context<'_, FileReadSummaries>,
         inference: &mut Inference,
-        checked: &Checked,
+        checked: &CheckedFile,
     ) -> Vec<IncludedInsertions> {
         let tree = view.tree();
         let inclusions_for = |path: &Path| {
-            self.inclusions.get(path, |path| self.inclusions_of(&context.project.read(path).ok()?, context))
+            self.inclusions.get_or_compute(path, |path| self.all_inclusions(&context.project.read(path).ok()?, context))
         };
-        let agreement = Agreement { project: context.project, inclusions: &inclusions_for };
-        if agreement.concerned(tree, inference).is_empty() {
+        let agreement = InclusionAgreement { project: context.project, inclusions: &inclusions_for };
+        if agreement.included_computations(tree, inference).is_empty() {
             return Vec::new();
         }
         let own_inclusions = if !view.configuration().is_primary() {
             inclusions_for(view.path())
         } else if view.configurations().len() > 1 {
-            self.inclusions.get(view.path(), |_| self.inclusions_of(view, context))
+            self.inclusions.get_or_compute(view.path(), |_| self.all_inclusions(view, context))
         } else {
-            self.inclusions.get(view.path(), |_| self.inclusions_in(view, inference, checked))
+            self.inclusions.get_or_compute(view.path(), |_| self.configuration_inclusions(view, inference, checked))
         };
-        agreement.apply(tree, agreement.concerned(tree, inference));
+        agreement.withdraw_disputed(tree, agreement.included_computations(tree, inference));
         let mut included =
             own_inclusions.map_or_else(Vec::new, |inclusions| agreement.insertions(tree, view.path(), &inclusions));
-        if self.narrowing != InferenceFilter::default() {
+        if self.filter != InferenceFilter::default() {
             included.clear();
         }
         for included_file in &mut included {
-            included_file.insertions = wrapped(std::mem::take(&mut included_file.insertions), self.line_length);
+            included_file.insertions = wrap_insertions(std::mem::take(&mut included_file.insertions), self.line_length);
         }
         included
     }
@@ -171,14 +180,14 @@ impl Infer {
 
 /// Removes the findings that matter only for `check`. For example, a specification in an inactive preprocessor branch
 /// cannot conflict with an inferred one.
-fn leave_checking_out(checked: &mut Checked) {
+fn remove_check_only_findings(checked: &mut CheckedFile) {
     checked.findings.retain(|finding| finding.rule.is_reported_by(Infer::NAME));
-    checked.broken.retain(|rule| rule.is_reported_by(Infer::NAME));
+    checked.violated_rules.retain(|rule| rule.is_reported_by(Infer::NAME));
 }
 
 /// Raises F005 (the source form was guessed) to a warning, because the comment character of an inserted line depends on
 /// that guess.
-fn warn_of_form(tree: &Tree, findings: &mut [Finding]) {
+fn warn_of_guessed_form(tree: &Tree, findings: &mut [Finding]) {
     let is_guessed = tree.source.notes.iter().any(|(_, note)| matches!(note, SourceNote::FormGuessed { .. }));
     let form_findings =
         findings.iter_mut().filter(|finding| finding.rule == &camfort_diagnostics::rules::SOURCE_FORM_GUESSED);

@@ -13,7 +13,11 @@ use super::{InferOutcome, InferredComputation, Reason};
 ///
 /// Spans then refer to [`FileView::all_texts`]. The statements of each further configuration are numbered after those
 /// of the one before it.
-pub(super) fn merge(view: &FileView<'_>, mut merged: InferOutcome, other_outcomes: Vec<InferOutcome>) -> InferOutcome {
+pub(super) fn merge_configurations(
+    view: &FileView<'_>,
+    mut merged: InferOutcome,
+    other_outcomes: Vec<InferOutcome>,
+) -> InferOutcome {
     if other_outcomes.is_empty() {
         return merged;
     }
@@ -22,13 +26,13 @@ pub(super) fn merge(view: &FileView<'_>, mut merged: InferOutcome, other_outcome
     let (insertions, disputed) = agreed_insertions(&views, &outcomes);
     merged.insertions = insertions;
     withdraw_disputed(view, &mut merged.inference.computations, &disputed);
-    let translate = view.all_texts().translation(view.texts());
+    let translate = view.all_texts().span_converter(view.texts());
     let mut seen: FxHashSet<Span> =
         merged.inference.computations.iter().map(|computation| translate(computation.span)).collect();
     let mut first_id = view.tree().statements.len() as u32;
     for (further_view, mut outcome) in views[1..].iter().zip(other_outcomes) {
         withdraw_disputed(further_view, &mut outcome.inference.computations, &disputed);
-        let translate = view.all_texts().translation(further_view.texts());
+        let translate = view.all_texts().span_converter(further_view.texts());
         let renumber = |statement: StatementId| StatementId::from_raw(first_id + statement.raw());
         let new =
             outcome.inference.computations.into_iter().filter(|computation| seen.insert(translate(computation.span)));
@@ -37,11 +41,11 @@ pub(super) fn merge(view: &FileView<'_>, mut merged: InferOutcome, other_outcome
         outcome.included.retain(|new| merged.included.iter().all(|included_file| included_file.path != new.path));
         merged.included.extend(outcome.included);
         let is_reported = |code: &&str| merged.findings.iter().any(|finding| finding.rule.code == *code);
-        outcome.forbidden_by.retain(|code| is_reported(code) && !merged.forbidden_by.contains(code));
-        merged.forbidden_by.extend(outcome.forbidden_by);
+        outcome.blocking_rules.retain(|code| is_reported(code) && !merged.blocking_rules.contains(code));
+        merged.blocking_rules.extend(outcome.blocking_rules);
         first_id += further_view.tree().statements.len() as u32;
     }
-    if !merged.forbidden_by.is_empty() {
+    if !merged.blocking_rules.is_empty() {
         merged.insertions.clear();
     }
     merged.inference.computations.sort_by_key(|computation| computation.span);
@@ -73,8 +77,8 @@ fn agreed_insertions(views: &[FileView<'_>], outcomes: &[&InferOutcome]) -> (Vec
 
 fn withdraw_disputed(view: &FileView<'_>, computations: &mut [InferredComputation], disputed: &FxHashSet<u32>) {
     for computation in computations {
-        let span = view.tree().statements[computation.above].span;
-        if view.texts().in_root(span) && disputed.contains(&view.texts().root().line_at(span.start)) {
+        let span = view.tree().statements[computation.insertion_statement].span;
+        if view.texts().is_in_root(span) && disputed.contains(&view.texts().root().line_at(span.start)) {
             computation.withdraw(Reason::ConfigurationsDiffer);
         }
     }
@@ -85,7 +89,15 @@ fn relocated(
     translate: &dyn Fn(Span) -> Span,
     renumber: &dyn Fn(StatementId) -> StatementId,
 ) -> InferredComputation {
-    let InferredComputation { statement, above, span, unspecified, borders, reads, .. } = &mut computation;
+    let InferredComputation {
+        statement,
+        insertion_statement: above,
+        span,
+        unspecified,
+        boundary_subscripts: borders,
+        reads,
+        ..
+    } = &mut computation;
     (*statement, *above, *span) = (renumber(*statement), renumber(*above), translate(*span));
     unspecified.iter_mut().for_each(|array| array.span = translate(array.span));
     borders.iter_mut().for_each(|border| border.span = translate(border.span));

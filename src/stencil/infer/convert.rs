@@ -4,16 +4,19 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use camfort_math::region::{
-    Component, Inferred, Interval, RegionLanguage, Scheme, SubscriptScheme, Unf, infer_regions,
+    Component, InferredRegions, Interval, RegionLanguage, Scheme, SubscriptScheme, UnionNormalForm, infer_regions,
 };
 use camfort_source::Span;
 use camfort_syntax::Tree;
 use rustc_hash::FxHashMap;
 
 use super::place::InsertionPoints;
-use super::{Border, Inference, InferredComputation, InferredSpecification, ListedRead, Reason, Unspecified};
+use super::{
+    BoundarySubscript, Inference, InferredComputation, InferredSpecification, ListedRead, Reason, UnspecifiedArray,
+};
 use crate::computations::{
-    ArrayAccess, Computation, ConstantNames, Offsets, RelativeRead, Undescribed, on_paper, spoken,
+    ArrayAccess, Computation, ConstantNames, Offsets, RelativeRead, UndescribedArray, specifiable_offsets,
+    to_paper_model,
 };
 use crate::index_record::index_records;
 use crate::spec::{Approximation, ComputationKind, specification_text};
@@ -46,7 +49,7 @@ pub fn infer(tree: &Tree, computations: &[Computation], options: InferenceOption
     let insertion_points = InsertionPoints::new(tree, computations.iter());
     Inference {
         computations: roots
-            .map(|computation| infer_one(tree, computation, &insertion_points, options, cache))
+            .map(|computation| infer_computation(tree, computation, &insertion_points, options, cache))
             .collect(),
     }
 }
@@ -59,7 +62,7 @@ struct SpecificationDraft {
     kind: ComputationKind,
     read_once: bool,
     approximation: Approximation,
-    region: Unf<Interval>,
+    region: UnionNormalForm<Interval>,
     constant_names: ConstantNames,
 }
 
@@ -77,9 +80,9 @@ struct ReadPattern {
 impl ReadPattern {
     fn new(access: &ArrayAccess, language: Language) -> Self {
         let reads = if language.paper {
-            access.reads.iter().map(|read| scheme(&on_paper(&read.offsets))).collect()
+            access.reads.iter().map(|read| subscript_scheme(&to_paper_model(&read.offsets))).collect()
         } else {
-            spoken(&access.reads, |_| language.fixed).iter().map(scheme).collect()
+            specifiable_offsets(&access.reads, |_| language.fixed).iter().map(subscript_scheme).collect()
         };
         let ArrayAccess { kind, read_once, is_partial, ref constant_names, .. } = *access;
         ReadPattern {
@@ -93,9 +96,9 @@ impl ReadPattern {
     }
 
     /// Returns the regions for these reads: one exact region, one or two bounds, or nothing.
-    fn regions(&self) -> Vec<(Approximation, Unf<Interval>)> {
+    fn regions(&self) -> Vec<(Approximation, UnionNormalForm<Interval>)> {
         let language = if self.paper { RegionLanguage::Paper } else { RegionLanguage::Extended };
-        said(infer_regions(&self.reads, language), self.is_partial)
+        regions_to_write(infer_regions(&self.reads, language), self.is_partial)
     }
 
     /// Returns the specification line, without array names, for each inferred region. An entry is `None` if the
@@ -131,7 +134,7 @@ impl DraftCache {
     }
 }
 
-fn infer_one(
+fn infer_computation(
     tree: &Tree,
     computation: &Computation,
     insertion_points: &InsertionPoints<'_>,
@@ -140,16 +143,18 @@ fn infer_one(
 ) -> InferredComputation {
     let mut inferred = InferredComputation {
         statement: computation.statement,
-        above: insertion_points.above(computation.statement).unwrap_or(computation.statement),
+        insertion_statement: insertion_points
+            .insertion_statement(computation.statement)
+            .unwrap_or(computation.statement),
         span: tree.statements[computation.statement].span,
         unit: tree.unit_path(computation.unit),
         kind: computation.left.kind,
         reads_neighbour: false,
-        is_left_alone: false,
+        is_skipped: false,
         specifications: Vec::new(),
         unspecified: Vec::new(),
-        borders: Vec::new(),
-        reads: if options.lists_reads { reads_of(computation) } else { Vec::new() },
+        boundary_subscripts: Vec::new(),
+        reads: if options.lists_reads { listed_reads(computation) } else { Vec::new() },
     };
     let mut lines = BTreeMap::new();
     for (_, array) in
@@ -157,14 +162,14 @@ fn infer_one(
     {
         let access = match array {
             Ok(access) => access,
-            Err(Undescribed { partial: Some(partial), .. })
+            Err(UndescribedArray { partial: Some(partial), .. })
                 if options.partial_dimensions && !cache.drafts(partial, options.language).is_empty() =>
             {
                 &**partial
             }
             Err(undescribed) => {
-                inferred.reads_neighbour |= undescribed.at_most().is_some_and(ArrayAccess::reads_neighbour);
-                inferred.unspecified.push(Unspecified {
+                inferred.reads_neighbour |= undescribed.upper_bound().is_some_and(ArrayAccess::reads_neighbour);
+                inferred.unspecified.push(UnspecifiedArray {
                     variable: undescribed.spelling.clone(),
                     reason: undescribed.reason,
                     span: undescribed.span,
@@ -181,12 +186,14 @@ fn infer_one(
         let reason = obstacle.or(drafts.is_empty().then_some(Reason::AbsoluteOnly));
         match reason {
             Some(reason) => {
-                let span = if obstacle.is_some() { inferred.span } else { blamed(access).unwrap_or(inferred.span) };
-                inferred.unspecified.push(Unspecified { variable: access.spelling.clone(), reason, span });
+                let span =
+                    if obstacle.is_some() { inferred.span } else { blamed_read(access).unwrap_or(inferred.span) };
+                inferred.unspecified.push(UnspecifiedArray { variable: access.spelling.clone(), reason, span });
             }
             None => {
-                let border = access.border.map(|span| Border { variable: access.spelling.clone(), span });
-                inferred.borders.extend(border);
+                let border =
+                    access.boundary_subscript.map(|span| BoundarySubscript { variable: access.spelling.clone(), span });
+                inferred.boundary_subscripts.extend(border);
                 drafts.iter().flatten().for_each(|line| add_line(&mut lines, line, &access.spelling));
             }
         }
@@ -194,7 +201,7 @@ fn infer_one(
     let specifications = lines.into_values().map(|(line, variables)| specification(line, variables));
     inferred.specifications =
         specifications.filter(|specification| !(options.nontrivial && specification.is_trivial())).collect();
-    inferred.specifications.sort_by_cached_key(InferredSpecification::order);
+    inferred.specifications.sort_by_cached_key(InferredSpecification::sort_key);
     inferred
 }
 
@@ -209,29 +216,29 @@ fn add_line(lines: &mut BTreeMap<String, (SpecificationDraft, Vec<String>)>, lin
 }
 
 /// Converts the offsets of a read to a `SubscriptScheme`, the form that region inference takes.
-pub fn scheme(offsets: &Offsets) -> SubscriptScheme {
-    Scheme::new(offsets.iter().map(|offset| offset.map_or(Component::Every, Component::Within)).collect())
+pub fn subscript_scheme(offsets: &Offsets) -> SubscriptScheme {
+    Scheme::new(offsets.iter().map(|offset| offset.map_or(Component::Unconstrained, Component::Within)).collect())
 }
 
 /// Returns the regions of one array: one exact region, one or two bounds, or nothing.
-pub fn regions_of(access: &ArrayAccess, language: Language) -> Vec<(Approximation, Unf<Interval>)> {
+pub fn regions_of(access: &ArrayAccess, language: Language) -> Vec<(Approximation, UnionNormalForm<Interval>)> {
     ReadPattern::new(access, language).regions()
 }
 
 /// Selects the inferred regions to write, each marked as exact, `atMost` or `atLeast`. If `is_partial` is set, some
 /// indices of the array are unknown, so only an upper bound is returned.
-fn said(inferred: Inferred, is_partial: bool) -> Vec<(Approximation, Unf<Interval>)> {
+fn regions_to_write(inferred: InferredRegions, is_partial: bool) -> Vec<(Approximation, UnionNormalForm<Interval>)> {
     match inferred {
-        Inferred::Exact(region) if is_partial => vec![(Approximation::AtMost, region)],
-        Inferred::Exact(region) => vec![(Approximation::Exact, region)],
-        Inferred::Bounds { at_least, at_most } => {
+        InferredRegions::Exact(region) if is_partial => vec![(Approximation::AtMost, region)],
+        InferredRegions::Exact(region) => vec![(Approximation::Exact, region)],
+        InferredRegions::Bounds { at_least, at_most } => {
             let lower = at_least.map(|region| (Approximation::AtLeast, region)).filter(|_| !is_partial);
             // An upper bound that allows every offset says nothing.
-            let says_something = !at_most.schemes().iter().any(Scheme::is_every);
+            let says_something = !at_most.schemes().iter().any(Scheme::is_unconstrained);
             let upper = says_something.then_some((Approximation::AtMost, at_most));
             lower.into_iter().chain(upper).collect()
         }
-        Inferred::Nothing => Vec::new(),
+        InferredRegions::Nothing => Vec::new(),
     }
 }
 
@@ -243,7 +250,7 @@ pub fn specifications_of(access: &ArrayAccess, language: Language) -> Vec<String
 
 /// Returns the span of the read to report when an array gets no specification: the first read with only absolute
 /// indices, or else the first read.
-fn blamed(access: &ArrayAccess) -> Option<Span> {
+fn blamed_read(access: &ArrayAccess) -> Option<Span> {
     let absolute = |read: &&RelativeRead| read.offsets.iter().all(Option::is_none);
     access.reads.iter().find(absolute).or(access.reads.first()).map(|read| read.span)
 }
@@ -262,7 +269,7 @@ fn specification(line: SpecificationDraft, mut variables: Vec<String>) -> Inferr
 }
 
 /// Returns the reads of a computation, array by array.
-fn reads_of(computation: &Computation) -> Vec<ListedRead> {
+fn listed_reads(computation: &Computation) -> Vec<ListedRead> {
     let array_reads = |access: &ArrayAccess| {
         let list_read = |read: &RelativeRead| ListedRead {
             variable: access.spelling.clone(),

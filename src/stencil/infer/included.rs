@@ -10,7 +10,7 @@ use camfort_project::workspace::Project;
 use camfort_source::Span;
 use camfort_syntax::Tree;
 
-use super::insertions::{Covered, lines_above};
+use super::insertions::{CoveredArrays, lines_above};
 use super::{Inference, InferredComputation, Reason};
 
 /// One inclusion of a file, with the specification comments to insert above each of the file's statements, by line
@@ -29,7 +29,7 @@ pub(super) type Inclusions = Option<Arc<Vec<Inclusion>>>;
 
 /// Returns the inferred comment lines for a file and for each file that it includes. Arrays that already have a
 /// specification are omitted.
-pub(super) fn inclusions(tree: &Tree, inference: &Inference, covered: &Covered, marker: char) -> Vec<Inclusion> {
+pub(super) fn inclusions(tree: &Tree, inference: &Inference, covered: &CoveredArrays, marker: char) -> Vec<Inclusion> {
     let texts = &tree.source.texts;
     let text_base = |span: Span| texts.text_at(span.start).base;
     let mut starts: BTreeMap<u32, Vec<u32>> = BTreeMap::new();
@@ -42,7 +42,7 @@ pub(super) fn inclusions(tree: &Tree, inference: &Inference, covered: &Covered, 
         let mut lines: BTreeMap<u32, Vec<LineInsertion>> = starts.into_iter().map(line_of).collect();
         let computations = inference.computations.iter();
         let file_computations =
-            computations.filter(|computation| text_base(tree.statements[computation.above].span) == base);
+            computations.filter(|computation| text_base(tree.statements[computation.insertion_statement].span) == base);
         for line in lines_above(tree, file_computations, covered, marker) {
             lines.entry(line.before_line).or_default().push(line);
         }
@@ -64,40 +64,46 @@ pub struct IncludedInsertions {
 
 /// Decides whether all files that include a statement infer the same lines for it. If the included file is an input,
 /// the lines inferred for it directly must agree too.
-pub(super) struct Agreement<'a> {
+pub(super) struct InclusionAgreement<'a> {
     /// The project, which records which files include which.
     pub project: &'a Project,
     /// Returns the comment lines that a given file infers for itself and for the files that it includes.
     pub inclusions: &'a dyn Fn(&Path) -> Inclusions,
 }
 
-impl Agreement<'_> {
+impl InclusionAgreement<'_> {
     /// Returns the computations with inferred specifications that lie in an included file. All including files must
     /// agree on these specifications before they are inserted.
-    pub(super) fn concerned<'i>(&self, tree: &Tree, inference: &'i mut Inference) -> Vec<&'i mut InferredComputation> {
+    pub(super) fn included_computations<'i>(
+        &self,
+        tree: &Tree,
+        inference: &'i mut Inference,
+    ) -> Vec<&'i mut InferredComputation> {
         let texts = &tree.source.texts;
         let is_included = !inference.computations.is_empty() && !self.project.includers(&texts.root().path).is_empty();
         let computations =
             inference.computations.iter_mut().filter(|computation| !computation.specifications.is_empty());
         computations
-            .filter(|computation| is_included || !texts.in_root(tree.statements[computation.above].span))
+            .filter(|computation| {
+                is_included || !texts.is_in_root(tree.statements[computation.insertion_statement].span)
+            })
             .collect()
     }
 
     /// Withdraws the specifications of each computation on which the including files disagree, and records the reason.
-    pub(super) fn apply(&self, tree: &Tree, computations: Vec<&mut InferredComputation>) {
+    pub(super) fn withdraw_disputed(&self, tree: &Tree, computations: Vec<&mut InferredComputation>) {
         for computation in computations {
-            let (path, start, _) = tree.source.texts.locate(tree.statements[computation.above].span);
-            if !self.holds(path, start.line) {
+            let (path, start, _) = tree.source.texts.locate(tree.statements[computation.insertion_statement].span);
+            if !self.is_agreed(path, start.line) {
                 computation.withdraw(Reason::InsideInclude);
             }
         }
     }
 
-    fn holds(&self, path: &Path, line: u32) -> bool {
+    fn is_agreed(&self, path: &Path, line: u32) -> bool {
         let Ok(real) = path.canonicalize() else { return false };
         let includers = self.project.includers(path).iter().map(PathBuf::as_path);
-        let own_path = self.project.is_given(path).then_some(path);
+        let own_path = self.project.contains_file(path).then_some(path);
         let mut proposals: Vec<Vec<LineInsertion>> = Vec::new();
         for file in includers.chain(own_path) {
             let Some(inclusions) = (self.inclusions)(file) else { return false };
@@ -119,7 +125,7 @@ impl Agreement<'_> {
         for Inclusion { path, .. } in inclusions {
             let is_first = self.project.includers(path).first().is_some_and(|first| first == including);
             if !is_first
-                || self.project.is_given(path)
+                || self.project.contains_file(path)
                 || included_files.iter().any(|included_file| included_file.path == *path)
             {
                 continue;
@@ -130,9 +136,10 @@ impl Agreement<'_> {
                 .filter(|inclusion| inclusion.path == *path)
                 .flat_map(|inclusion| &inclusion.lines)
                 .collect();
-            let agreed_lines = lines.into_iter().filter(|(line, lines)| !lines.is_empty() && self.holds(path, **line));
+            let agreed_lines =
+                lines.into_iter().filter(|(line, lines)| !lines.is_empty() && self.is_agreed(path, **line));
             let insertions: Vec<LineInsertion> = agreed_lines.flat_map(|(_, lines)| lines.clone()).collect();
-            let text = tree.source.texts.of_path(path).filter(|_| !insertions.is_empty());
+            let text = tree.source.texts.find_by_path(path).filter(|_| !insertions.is_empty());
             included_files.extend(text.map(|text| IncludedInsertions {
                 path: path.clone(),
                 bytes: text.bytes.clone(),

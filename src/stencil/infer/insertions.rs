@@ -10,12 +10,13 @@ use camfort_syntax::{StatementId, Tree};
 use super::{Inference, InferredComputation, InferredSpecification};
 
 /// The lower-case names of the arrays that already have a specification, for each statement.
-pub type Covered = BTreeMap<StatementId, BTreeSet<String>>;
+pub type CoveredArrays = BTreeMap<StatementId, BTreeSet<String>>;
 
 /// Returns the lines to insert into the input file, omitting arrays that already have a specification.
-pub fn insertions(tree: &Tree, inference: &Inference, covered: &Covered, marker: char) -> Vec<LineInsertion> {
-    let is_in_root_file =
-        |computation: &&InferredComputation| tree.source.texts.in_root(tree.statements[computation.above].span);
+pub fn insertions(tree: &Tree, inference: &Inference, covered: &CoveredArrays, marker: char) -> Vec<LineInsertion> {
+    let is_in_root_file = |computation: &&InferredComputation| {
+        tree.source.texts.is_in_root(tree.statements[computation.insertion_statement].span)
+    };
     lines_above(tree, inference.computations.iter().filter(is_in_root_file), covered, marker)
 }
 
@@ -23,21 +24,21 @@ pub fn insertions(tree: &Tree, inference: &Inference, covered: &Covered, marker:
 pub(super) fn lines_above<'c>(
     tree: &Tree,
     computations: impl Iterator<Item = &'c InferredComputation>,
-    covered: &Covered,
+    covered: &CoveredArrays,
     marker: char,
 ) -> Vec<LineInsertion> {
     let mut lines = Vec::new();
     for computation in computations.filter(|computation| !computation.specifications.is_empty()) {
         let point = insertion_point(tree, computation, marker);
         for specification in &computation.specifications {
-            if let Some(text) = remaining(specification, covered.get(&computation.statement)) {
-                let text = [point.start.as_slice(), text.as_bytes()].concat();
+            if let Some(text) = without_covered(specification, covered.get(&computation.statement)) {
+                let text = [point.prefix.as_slice(), text.as_bytes()].concat();
                 lines.push((specification, LineInsertion { before_line: point.line, text }));
             }
         }
     }
     // Several computations may have their comments above one line.
-    lines.sort_by_cached_key(|(specification, line)| (line.before_line, specification.order()));
+    lines.sort_by_cached_key(|(specification, line)| (line.before_line, specification.sort_key()));
     lines.into_iter().map(|(_, line)| line).collect()
 }
 
@@ -46,20 +47,20 @@ pub struct InsertionPoint {
     /// The number of the line above which the comments are inserted.
     pub line: u32,
     /// The prefix of each inserted line: blanks, comment sign and marker.
-    pub start: Vec<u8>,
+    pub prefix: Vec<u8>,
 }
 
 /// Returns the insertion point for a computation's comments.
 pub fn insertion_point(tree: &Tree, computation: &InferredComputation, marker: char) -> InsertionPoint {
     let texts = &tree.source.texts;
-    let span = tree.statements[computation.above].span;
+    let span = tree.statements[computation.insertion_statement].span;
     let text = texts.text_at(span.start);
     let number = text.line_at(span.start - text.base);
     let comment = match tree.source.form {
         // The build may compile such a file in free form, and so may some configurations here.
         _ if may_be_compiled_in_both_forms(tree) => format!("!{marker} ").into_bytes(),
         // An included file may be in the other form, and an exclamation mark in column 1 is valid in both.
-        SourceForm::Fixed if !texts.in_root(span) => format!("!{marker} ").into_bytes(),
+        SourceForm::Fixed if !texts.is_in_root(span) => format!("!{marker} ").into_bytes(),
         SourceForm::Fixed => format!("c{marker} ").into_bytes(),
         SourceForm::Free => {
             let line = text.line(number);
@@ -67,7 +68,7 @@ pub fn insertion_point(tree: &Tree, computation: &InferredComputation, marker: c
             [&line[..blanks], format!("!{marker} ").as_bytes()].concat()
         }
     };
-    InsertionPoint { line: number, start: comment }
+    InsertionPoint { line: number, prefix: comment }
 }
 
 fn may_be_compiled_in_both_forms(tree: &Tree) -> bool {
@@ -78,7 +79,7 @@ fn may_be_compiled_in_both_forms(tree: &Tree) -> bool {
 
 /// Removes the arrays that already have a specification from an inferred specification. Returns `None` if no array is
 /// left.
-pub fn remaining(specification: &InferredSpecification, covered: Option<&BTreeSet<String>>) -> Option<String> {
+pub fn without_covered(specification: &InferredSpecification, covered: Option<&BTreeSet<String>>) -> Option<String> {
     let Some(covered) = covered else { return Some(specification.text.clone()) };
     let left: Vec<&str> = specification
         .variables

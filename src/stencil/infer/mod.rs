@@ -16,10 +16,10 @@ mod report;
 mod tests;
 
 pub use analysis::{Infer, InferOptions};
-pub use convert::{DraftCache, InferenceOptions, Language, infer, regions_of, scheme, specifications_of};
+pub use convert::{DraftCache, InferenceOptions, Language, infer, regions_of, specifications_of, subscript_scheme};
 pub use describe::describe_reads;
 pub use included::IncludedInsertions;
-pub use insertions::{Covered, InsertionPoint, insertion_point, insertions, remaining};
+pub use insertions::{CoveredArrays, InsertionPoint, insertion_point, insertions, without_covered};
 pub use narrowing::InferenceFilter;
 pub use outcome::InferOutcome;
 pub use place::{InsertionPoints, is_included_or_expanded};
@@ -29,7 +29,7 @@ use super::computations::ConstantNames;
 pub use super::computations::Reason;
 use super::index_record::IndexRecord;
 pub use super::spec::{Approximation, ComputationKind};
-use camfort_math::region::{Component, Interval, IntervalKind, Unf};
+use camfort_math::region::{Component, Interval, IntervalKind, UnionNormalForm};
 use camfort_source::Span;
 use camfort_syntax::StatementId;
 
@@ -42,11 +42,11 @@ pub struct Inference {
 
 impl Inference {
     /// Removes the specifications of the computations that read no neighbour.
-    fn keep_neighbours(&mut self) {
+    fn retain_neighbour_readers(&mut self) {
         for computation in self.computations.iter_mut().filter(|computation| !computation.reads_neighbour) {
-            computation.is_left_alone = !computation.specifications.is_empty();
+            computation.is_skipped = !computation.specifications.is_empty();
             computation.specifications.clear();
-            computation.borders.clear();
+            computation.boundary_subscripts.clear();
         }
     }
 }
@@ -58,7 +58,7 @@ pub struct InferredComputation {
     pub statement: StatementId,
     /// The statement above which the comments are inserted: the root, or the opening of an enclosing construct on the
     /// same line.
-    pub above: StatementId,
+    pub insertion_statement: StatementId,
     /// The span of the root.
     pub span: Span,
     /// The enclosing unit, as `module::procedure`.
@@ -69,13 +69,13 @@ pub struct InferredComputation {
     /// Whether some array is known to be read at an offset other than 0.
     pub reads_neighbour: bool,
     /// Whether the specifications were omitted because the computation reads no neighbour.
-    pub is_left_alone: bool,
+    pub is_skipped: bool,
     /// The specifications, one per line to be inserted, in the order of insertion.
     pub specifications: Vec<InferredSpecification>,
     /// The arrays without a specification, each with its reason.
-    pub unspecified: Vec<Unspecified>,
+    pub unspecified: Vec<UnspecifiedArray>,
     /// The arrays with a subscript whose special value at the array boundary is ignored.
-    pub borders: Vec<Border>,
+    pub boundary_subscripts: Vec<BoundarySubscript>,
     /// The reads of the arrays that a specification can describe. The list is empty unless `lists_reads` is set in the
     /// options.
     pub reads: Vec<ListedRead>,
@@ -86,7 +86,7 @@ impl InferredComputation {
     fn withdraw(&mut self, reason: Reason) {
         let span = self.span;
         let names = self.specifications.drain(..).flat_map(|specification| specification.variables);
-        self.unspecified.extend(names.map(|variable| Unspecified { variable, reason, span }));
+        self.unspecified.extend(names.map(|variable| UnspecifiedArray { variable, reason, span }));
     }
 }
 
@@ -103,7 +103,7 @@ pub struct ListedRead {
 
 /// An array whose subscript has a special value at the array boundary, such as `mod(i, n) + 1` or `min(i + 1, n)`.
 #[derive(Clone, Debug)]
-pub struct Border {
+pub struct BoundarySubscript {
     /// The array as spelt in the source.
     pub variable: String,
     /// The span of the subscript.
@@ -125,14 +125,14 @@ pub struct InferredSpecification {
     pub approximation: Approximation,
     /// The region that the text denotes, in union normal form. If the specified arrays differ in rank, the region has
     /// the highest of those ranks.
-    pub region: Unf<Interval>,
+    pub region: UnionNormalForm<Interval>,
     /// The names of the constants that the region uses as fixed indices.
     pub constant_names: ConstantNames,
 }
 
 impl InferredSpecification {
     /// Returns the key by which the specification lines above one statement are sorted.
-    pub(super) fn order(&self) -> (String, Approximation, ComputationKind) {
+    pub(super) fn sort_key(&self) -> (String, Approximation, ComputationKind) {
         let first = self.variables.first().map_or(String::new(), |name| name.to_ascii_lowercase());
         (first, self.approximation, self.kind)
     }
@@ -140,8 +140,8 @@ impl InferredSpecification {
     /// Returns whether every region constant in the specification is `pointed`.
     pub fn is_trivial(&self) -> bool {
         let is_pointed = |component: &Component<Interval>| match component {
-            Component::Every => true,
-            Component::Within(interval) => interval.shape() == IntervalKind::Pointed,
+            Component::Unconstrained => true,
+            Component::Within(interval) => interval.kind() == IntervalKind::Pointed,
         };
         self.region.schemes().iter().flat_map(|scheme| &scheme.components).all(is_pointed)
     }
@@ -149,7 +149,7 @@ impl InferredSpecification {
 
 /// An array without a specification.
 #[derive(Clone, Debug)]
-pub struct Unspecified {
+pub struct UnspecifiedArray {
     /// The array as spelt in the source.
     pub variable: String,
     /// The reason why the array has no specification.

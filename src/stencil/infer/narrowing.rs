@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 
 use camfort_source::SourceTexts;
 
-use super::{Inference, InferredComputation, InferredSpecification, remaining};
+use super::{Inference, InferredComputation, InferredSpecification, without_covered};
 
 /// A filter that restricts inference to one procedure, range of lines or array. The default filter excludes nothing.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -24,14 +24,16 @@ impl InferenceFilter {
         if *self == InferenceFilter::default() {
             return;
         }
-        inference.computations.retain(|computation| self.holds(texts, computation));
+        inference.computations.retain(|computation| self.accepts(texts, computation));
         if let Some(array) = &self.array {
             for computation in &mut inference.computations {
                 let specifications = std::mem::take(&mut computation.specifications);
-                computation.specifications =
-                    specifications.into_iter().filter_map(|specification| alone(specification, array)).collect();
+                computation.specifications = specifications
+                    .into_iter()
+                    .filter_map(|specification| restrict_to_array(specification, array))
+                    .collect();
                 computation.unspecified.retain(|unspecified| unspecified.variable.eq_ignore_ascii_case(array));
-                computation.borders.retain(|border| border.variable.eq_ignore_ascii_case(array));
+                computation.boundary_subscripts.retain(|border| border.variable.eq_ignore_ascii_case(array));
             }
             inference
                 .computations
@@ -39,7 +41,7 @@ impl InferenceFilter {
         }
     }
 
-    fn holds(&self, texts: &SourceTexts, computation: &InferredComputation) -> bool {
+    fn accepts(&self, texts: &SourceTexts, computation: &InferredComputation) -> bool {
         let is_named = |name: &String| {
             let unqualified_name = computation.unit.rsplit("::").next().unwrap_or_default();
             unqualified_name.eq_ignore_ascii_case(name) || computation.unit.eq_ignore_ascii_case(name)
@@ -53,10 +55,10 @@ impl InferenceFilter {
 }
 
 /// Restricts a specification to one array, or returns `None` if it does not describe that array.
-fn alone(specification: InferredSpecification, array: &str) -> Option<InferredSpecification> {
+fn restrict_to_array(specification: InferredSpecification, array: &str) -> Option<InferredSpecification> {
     let (matching_names, other_names): (Vec<String>, Vec<String>) =
         specification.variables.iter().cloned().partition(|name| name.eq_ignore_ascii_case(array));
     let other_names: BTreeSet<String> = other_names.iter().map(|name| name.to_ascii_lowercase()).collect();
-    let text = remaining(&specification, Some(&other_names))?;
+    let text = without_covered(&specification, Some(&other_names))?;
     Some(InferredSpecification { text, variables: matching_names, ..specification })
 }

@@ -3,7 +3,7 @@
 use camfort_diagnostics::Finding;
 use camfort_diagnostics::edit::LineInsertion;
 
-use super::{Covered, IncludedInsertions, Inference};
+use super::{CoveredArrays, IncludedInsertions, Inference};
 
 /// The result of `infer` for a file.
 #[derive(Clone, Debug)]
@@ -19,7 +19,7 @@ pub struct InferOutcome {
     /// only for the first of them.
     pub included: Vec<IncludedInsertions>,
     /// The arrays that already have a specification in the file.
-    pub covered: Covered,
+    pub covered: CoveredArrays,
     /// The codes of the rules whose errors in this file prevent all insertions, even if the errors are not reported.
-    pub forbidden_by: Vec<&'static str>,
+    pub blocking_rules: Vec<&'static str>,
 }

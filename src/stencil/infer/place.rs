@@ -14,7 +14,7 @@ use crate::computations::Computation;
 pub struct InsertionPoints<'t> {
     tree: &'t Tree,
     /// The sorted offsets of the macros that could not be expanded.
-    unexpanded: Vec<u32>,
+    unexpanded_macros: Vec<u32>,
     /// The root assignments that read each array, in source order. An array is listed under its lower-case name, such
     /// as `grid%t`, and under the parts of that name.
     readers: FxHashMap<String, Vec<StatementId>>,
@@ -35,7 +35,7 @@ impl<'t> InsertionPoints<'t> {
                 readers.entry(name).or_default().push(computation.statement);
             }
         }
-        InsertionPoints { tree, unexpanded: unexpanded(tree), readers }
+        InsertionPoints { tree, unexpanded_macros: unexpanded_macros(tree), readers }
     }
 
     /// Returns the statement above which the comments of a computation go.
@@ -43,33 +43,33 @@ impl<'t> InsertionPoints<'t> {
     /// # Errors
     ///
     /// The reason why comments cannot be attached to the computation.
-    pub fn above(&self, computation: StatementId) -> Result<StatementId, Reason> {
-        let logical = self.logical(computation);
-        if self.is_hidden(computation) {
+    pub fn insertion_statement(&self, computation: StatementId) -> Result<StatementId, Reason> {
+        let logical = self.logical_statement(computation);
+        if self.differs_from_source(computation) {
             return Err(Reason::InsideMacro);
         }
         if logical.position_on_line == 0 {
             return Ok(computation);
         }
         let first = StatementId::from_raw(computation.raw().saturating_sub(logical.position_on_line));
-        let is_enclosing = self.last_inside(first).is_some_and(|last| computation <= last);
-        if is_enclosing && !self.is_hidden(first) { Ok(first) } else { Err(Reason::SeveralStatementsOnLine) }
+        let is_enclosing = self.construct_end(first).is_some_and(|last| computation <= last);
+        if is_enclosing && !self.differs_from_source(first) { Ok(first) } else { Err(Reason::SeveralStatementsOnLine) }
     }
 
     /// Returns the reason why a specification for the array `spelling` cannot be inserted above a computation, or
     /// `None` if it can.
     pub fn obstacle(&self, computation: &Computation, spelling: &str) -> Option<Reason> {
-        let neither_kind = computation.left.is_doubtful.then_some(Reason::UndeclaredArray);
-        self.obstacle_of_place(computation.statement, spelling).or(neither_kind)
+        let neither_kind = computation.left.may_be_array.then_some(Reason::UndeclaredArray);
+        self.position_obstacle(computation.statement, spelling).or(neither_kind)
     }
 
-    fn obstacle_of_place(&self, computation: StatementId, spelling: &str) -> Option<Reason> {
-        match self.above(computation) {
+    fn position_obstacle(&self, computation: StatementId, spelling: &str) -> Option<Reason> {
+        match self.insertion_statement(computation) {
             Err(reason) => Some(reason),
             Ok(above) if above == computation => None,
             Ok(above) => {
                 let readers = self.readers.get(&spelling.to_ascii_lowercase()).map_or(&[][..], Vec::as_slice);
-                let last = self.last_inside(above).unwrap_or(above);
+                let last = self.construct_end(above).unwrap_or(above);
                 let is_another = |reader: &&StatementId| **reader != computation && (above..=last).contains(*reader);
                 readers.iter().find(is_another).map(|_| Reason::SeveralStatementsOnLine)
             }
@@ -78,7 +78,7 @@ impl<'t> InsertionPoints<'t> {
 
     /// Returns the last statement of the construct that `opening` begins, or `None` unless a specification above that
     /// construct applies to its body.
-    fn last_inside(&self, opening: StatementId) -> Option<StatementId> {
+    fn construct_end(&self, opening: StatementId) -> Option<StatementId> {
         let construct = &self.tree.constructs[self.tree.construct_of.get(opening).copied().flatten()?];
         let applies_to_body =
             matches!(construct.kind, ConstructKind::Do | ConstructKind::Forall | ConstructKind::Where);
@@ -86,20 +86,22 @@ impl<'t> InsertionPoints<'t> {
     }
 
     /// Returns whether a statement differs from the text of its line in the input file, for example because of a macro.
-    fn is_hidden(&self, statement: StatementId) -> bool {
-        let span = self.logical(statement).span;
-        let next = self.unexpanded.partition_point(|start| *start < span.start);
-        let is_unexpanded = self.unexpanded.get(next).is_some_and(|start| *start < span.end);
-        is_unexpanded || self.tree.hides(statement) || begins_in_macro(self.tree, self.logical(statement))
+    fn differs_from_source(&self, statement: StatementId) -> bool {
+        let span = self.logical_statement(statement).span;
+        let next = self.unexpanded_macros.partition_point(|start| *start < span.start);
+        let is_unexpanded = self.unexpanded_macros.get(next).is_some_and(|start| *start < span.end);
+        is_unexpanded
+            || self.tree.is_fypp_generated(statement)
+            || begins_in_macro(self.tree, self.logical_statement(statement))
     }
 
-    fn logical(&self, statement: StatementId) -> &LogicalStatement {
+    fn logical_statement(&self, statement: StatementId) -> &LogicalStatement {
         &self.tree.source.statements[statement.index()]
     }
 }
 
 /// Returns the sorted offsets of the macros that could not be expanded.
-fn unexpanded(tree: &Tree) -> Vec<u32> {
+fn unexpanded_macros(tree: &Tree) -> Vec<u32> {
     let notes = tree.source.notes.iter();
     let preprocessor_notes = notes.filter(|(_, note)| matches!(note, SourceNote::Preprocessor { .. }));
     let mut starts: Vec<u32> = preprocessor_notes.map(|(span, _)| span.start).collect();
@@ -111,7 +113,7 @@ fn unexpanded(tree: &Tree) -> Vec<u32> {
 /// file.
 pub fn is_included_or_expanded(tree: &Tree, statement: StatementId) -> bool {
     let logical = &tree.source.statements[statement.index()];
-    begins_in_macro(tree, logical) || !tree.source.texts.in_root(logical.span)
+    begins_in_macro(tree, logical) || !tree.source.texts.is_in_root(logical.span)
 }
 
 /// Returns whether the first bytes of a statement come from a macro expansion, which is recognised by their common

@@ -3,12 +3,15 @@
 use std::collections::BTreeSet;
 
 use camfort_diagnostics::render::json::{SpanRecord, path_text};
-use camfort_diagnostics::render::quotation::{place, quoted};
+use camfort_diagnostics::render::quotation::{position_text, quoted};
 use camfort_diagnostics::{Entry, Location, Palette};
 use camfort_source::{SourceTexts, Span};
 use serde::Serialize;
 
-use super::{Approximation, Border, ComputationKind, InferredComputation, ListedRead, Unspecified, remaining};
+use super::{
+    Approximation, BoundarySubscript, ComputationKind, InferredComputation, ListedRead, UnspecifiedArray,
+    without_covered,
+};
 use crate::index_record::{IndexRecord, RangeRecord, range_records};
 
 /// Which details of each computation the human-readable formats show.
@@ -36,13 +39,13 @@ impl ListedComputation<'_> {
     /// Returns the specifications that would be inserted, if the selection shows specifications.
     fn texts(&self) -> Vec<String> {
         let specifications = self.computation.specifications.iter().filter(|_| self.selection.specifications);
-        specifications.filter_map(|specification| remaining(specification, self.covered)).collect()
+        specifications.filter_map(|specification| without_covered(specification, self.covered)).collect()
     }
 
     /// Explains why a statement without comments gets none, if `--all` would annotate it.
-    fn omission(&self) -> Option<&'static str> {
+    fn omission_reason(&self) -> Option<&'static str> {
         let text = "left alone: no read is known to have an offset (--all annotates the statement)";
-        (self.computation.is_left_alone && self.covered.is_none()).then_some(text)
+        (self.computation.is_skipped && self.covered.is_none()).then_some(text)
     }
 
     fn is_covered(&self, variable: &str) -> bool {
@@ -66,12 +69,12 @@ impl Entry for ListedComputation<'_> {
         let mut lines = Vec::new();
         let specifications = self.texts();
         lines.extend(specifications.iter().map(|text| format!("{faint}={faint:#} {good}{text}{good:#}")));
-        let borders = self.computation.borders.iter().filter(|_| !specifications.is_empty());
+        let borders = self.computation.boundary_subscripts.iter().filter(|_| !specifications.is_empty());
         let borders = borders.filter(|border| !self.is_covered(&border.variable));
-        lines.extend(borders.map(|border| format!("{faint}= {}{faint:#}", border_text(texts, border))));
+        lines.extend(borders.map(|border| format!("{faint}= {}{faint:#}", boundary_text(texts, border))));
         if self.selection.reasons {
-            lines.extend(self.omission().map(|text| format!("{faint}={faint:#} {text}")));
-            let causes = by_cause(&self.computation.unspecified);
+            lines.extend(self.omission_reason().map(|text| format!("{faint}={faint:#} {text}")));
+            let causes = group_by_cause(&self.computation.unspecified);
             lines.extend(
                 causes.iter().map(|arrays| format!("{faint}={faint:#} {}", reason_text(texts, arrays, palette))),
             );
@@ -83,7 +86,7 @@ impl Entry for ListedComputation<'_> {
         let mut sentences: Vec<(Span, String)> =
             self.texts().into_iter().map(|text| (self.computation.span, text)).collect();
         if self.selection.reasons {
-            sentences.extend(self.omission().map(|text| (self.computation.span, text.to_owned())));
+            sentences.extend(self.omission_reason().map(|text| (self.computation.span, text.to_owned())));
             sentences.extend(self.computation.unspecified.iter().map(|array| {
                 let (name, explanation) = (array.reason.name(), array.reason.explanation());
                 (array.span, format!("no specification for '{}': {name}: {explanation}", array.variable))
@@ -98,17 +101,17 @@ impl Entry for ListedComputation<'_> {
 }
 
 /// Returns the note that a subscript's special value at the array boundary is ignored.
-fn border_text(texts: &SourceTexts, border: &Border) -> String {
+fn boundary_text(texts: &SourceTexts, border: &BoundarySubscript) -> String {
     let index = quoted(texts.bytes(border.span)).unwrap_or_else(|| "its index".to_owned());
     let array = &border.variable;
     format!("the specification of '{array}' covers interior points only: {index} differs at the boundary")
 }
 
 /// Groups the arrays without a specification by their reason and its location, in order.
-fn by_cause(unspecified: &[Unspecified]) -> Vec<Vec<&Unspecified>> {
-    let mut groups: Vec<Vec<&Unspecified>> = Vec::new();
+fn group_by_cause(unspecified: &[UnspecifiedArray]) -> Vec<Vec<&UnspecifiedArray>> {
+    let mut groups: Vec<Vec<&UnspecifiedArray>> = Vec::new();
     for array in unspecified {
-        let same_cause = |group: &&mut Vec<&Unspecified>| {
+        let same_cause = |group: &&mut Vec<&UnspecifiedArray>| {
             group.first().is_some_and(|first| (first.reason, first.span) == (array.reason, array.span))
         };
         match groups.iter_mut().find(same_cause) {
@@ -120,15 +123,15 @@ fn by_cause(unspecified: &[Unspecified]) -> Vec<Vec<&Unspecified>> {
 }
 
 /// Formats the reasons why arrays got no specification, with the source text that caused each.
-fn reason_text(texts: &SourceTexts, arrays: &[&Unspecified], palette: &Palette) -> String {
+fn reason_text(texts: &SourceTexts, arrays: &[&UnspecifiedArray], palette: &Palette) -> String {
     let Some(first) = arrays.first() else { return String::new() };
     let names: Vec<String> = arrays.iter().map(|array| format!("'{}'", array.variable)).collect();
     let (reason, explanation) = (first.reason.name(), first.reason.explanation());
     let Palette { strong, faint, .. } = palette;
     let location = Location::from_span(texts, first.span);
-    let position = match texts.in_root(first.span) {
+    let position = match texts.is_in_root(first.span) {
         true => format!("{}:{}", location.start.line, location.start.column),
-        false => place(&location.path, location.start),
+        false => position_text(&location.path, location.start),
     };
     let cause = match quoted(texts.bytes(first.span)) {
         Some(source) => format!("{source} at {position}"),
@@ -176,7 +179,16 @@ struct BorderRecord<'i> {
 
 impl<'i> ComputationRecord<'i> {
     fn new(texts: &SourceTexts, computation: &'i InferredComputation) -> Self {
-        let InferredComputation { span, unit, kind, specifications, unspecified, borders, reads, .. } = computation;
+        let InferredComputation {
+            span,
+            unit,
+            kind,
+            specifications,
+            unspecified,
+            boundary_subscripts: borders,
+            reads,
+            ..
+        } = computation;
         let specifications = specifications.iter().map(|specification| SpecificationRecord {
             text: &specification.text,
             kind: kind_name(specification.kind),

@@ -10,7 +10,7 @@ use proptest::test_runner::FileFailurePersistence;
 
 use super::*;
 use crate::computations::{NoLibrary, computations};
-use crate::spec::{Meanings, SpecificationLine, denote, parse};
+use crate::spec::{RegionEnvironment, SpecificationLine, denote, parse};
 
 /// Infers the specifications of one assignment in a nest of loops over `i` and `j`.
 fn inferred(assignment: &str) -> InferredComputation {
@@ -141,7 +141,7 @@ proptest! {
         // A dimension that is fixed in every read is unconstrained. In other dimensions, a fixed read is a separate
         // term.
         let is_fixed = [reads.iter().all(|read| read.0.is_none()), reads.iter().all(|read| read.1.is_none())];
-        let seven = DecodedIndex::Fixed(7).code().expect("it has a place");
+        let seven = DecodedIndex::Fixed(7).encode().expect("it has a place");
         // The first dimension that moves at all is expected to follow `i`.
         let direction = |dimension: usize| match dimension {
             1 if is_fixed[0] => Direction::Along(2),
@@ -149,7 +149,7 @@ proptest! {
         };
         let matches_index = |dimension: usize, index: Option<i64>, code: i64| match index {
             None => is_fixed[dimension] || code == seven,
-            Some(offset) => DecodedIndex::Offset(direction(dimension), offset).code() == Some(code),
+            Some(offset) => DecodedIndex::Offset(direction(dimension), offset).encode() == Some(code),
         };
         let is_read =
             |x: i64, y: i64| reads.iter().any(|(first, second)| matches_index(0, *first, x) && matches_index(1, *second, y));
@@ -160,12 +160,12 @@ proptest! {
             prop_assert_eq!(specification.read_once, distinct.len() == reads.len());
             let parsed = parse(specification.text.as_bytes()).expect("what is inferred is a specification").line;
             let SpecificationLine::Specification(parsed_specification) = parsed else { panic!("it is no declaration") };
-            let meanings = Meanings { regions: &|_| None, constants: &|_| None, usual: &[] };
+            let meanings = RegionEnvironment { regions: &|_| None, constants: &|_| None, default_dimensions: &[] };
             let region = denote(&parsed_specification.region, 2, &meanings).expect("it has a meaning").union;
-            let along_second = |offset: i64| DecodedIndex::Offset(Direction::Along(2), offset).code();
+            let along_second = |offset: i64| DecodedIndex::Offset(Direction::Along(2), offset).encode();
             let codes = || (-4..=4).chain((-4..=4).filter_map(along_second)).chain([seven]);
             for (x, y) in codes().flat_map(|x| codes().map(move |y| (x, y))) {
-                let (is_specified, read) = (region.holds(&[x, y]), is_read(x, y));
+                let (is_specified, read) = (region.contains(&[x, y]), is_read(x, y));
                 prop_assert!(is_specified == read, "{} at ({}, {})", specification.text, x, y);
             }
         }

@@ -10,9 +10,9 @@ use super::tree::{RegionConstant, SpelledName};
 /// The keyword, attributes and meaning of one region constant, such as `forward`.
 pub(super) struct ConstantForm {
     /// The keyword of the constant, such as `forward`.
-    pub word: &'static str,
+    pub keyword: &'static str,
     /// The keyword that replaces this one, if this one is obsolete.
-    pub now: Option<&'static str>,
+    pub replacement_keyword: Option<&'static str>,
     pub required: &'static [RegionAttribute],
     pub optional: &'static [RegionAttribute],
     /// Returns the interval that the constant denotes for the given attributes, relative to the default loop variable.
@@ -40,56 +40,56 @@ pub(super) enum RegionAttribute {
 }
 
 /// All region constants.
-pub(super) const CONSTANTS: [ConstantForm; 7] = [
+pub(super) const CONSTANT_FORMS: [ConstantForm; 7] = [
     ConstantForm {
-        word: "pointed",
-        now: None,
+        keyword: "pointed",
+        replacement_keyword: None,
         required: &[Dim],
         optional: &[Along, Free],
         interval: |_| Some(Interval::ORIGIN),
     },
     ConstantForm {
-        word: "reflexive",
-        now: Some("pointed"),
+        keyword: "reflexive",
+        replacement_keyword: Some("pointed"),
         required: &[Dim],
         optional: &[Along, Free],
         interval: |_| Some(Interval::ORIGIN),
     },
     ConstantForm {
-        word: "forward",
-        now: None,
+        keyword: "forward",
+        replacement_keyword: None,
         required: &[Depth, Dim],
         optional: &[Along, Free, Nonpointed],
-        interval: |attributes| Interval::new(0, attributes.depth?, !attributes.without_origin),
+        interval: |attributes| Interval::new(0, attributes.depth?, !attributes.is_nonpointed),
     },
     ConstantForm {
-        word: "backward",
-        now: None,
+        keyword: "backward",
+        replacement_keyword: None,
         required: &[Depth, Dim],
         optional: &[Along, Free, Nonpointed],
-        interval: |attributes| Interval::new(-attributes.depth?, 0, !attributes.without_origin),
+        interval: |attributes| Interval::new(-attributes.depth?, 0, !attributes.is_nonpointed),
     },
     ConstantForm {
-        word: "centered",
-        now: None,
+        keyword: "centered",
+        replacement_keyword: None,
         required: &[Depth, Dim],
         optional: &[Along, Free, Nonpointed],
-        interval: |attributes| Interval::new(-attributes.depth?, attributes.depth?, !attributes.without_origin),
+        interval: |attributes| Interval::new(-attributes.depth?, attributes.depth?, !attributes.is_nonpointed),
     },
     ConstantForm {
-        word: "shifted",
-        now: None,
+        keyword: "shifted",
+        replacement_keyword: None,
         required: &[By, Dim],
         optional: &[Along, Depth, Free],
         interval: |attributes| Interval::shifted(attributes.by?, attributes.depth.unwrap_or(0)),
     },
     ConstantForm {
-        word: "fixed",
-        now: None,
+        keyword: "fixed",
+        replacement_keyword: None,
         required: &[Dim],
         optional: &[At],
         interval: |attributes| {
-            Some(Interval::from_index(attributes.index.map_or(DecodedIndex::SomeFixed, DecodedIndex::Fixed)))
+            Some(Interval::from_index(attributes.index.map_or(DecodedIndex::UnknownFixed, DecodedIndex::Fixed)))
         },
     },
 ];
@@ -98,7 +98,7 @@ pub(super) const CONSTANTS: [ConstantForm; 7] = [
 #[derive(Default)]
 pub(super) struct Attributes {
     /// The attributes that are present.
-    pub given: BTreeSet<RegionAttribute>,
+    pub present: BTreeSet<RegionAttribute>,
     /// The value of `dim`, and the offset of that number in the specification's text.
     pub dimension: Option<(usize, usize)>,
     /// The loop variable that the offsets are relative to, as set by `along` or `free`.
@@ -112,7 +112,7 @@ pub(super) struct Attributes {
     /// The value of `at`, if it is a named constant and not a number.
     pub index_name: Option<SpelledName>,
     /// Whether `nonpointed` is present.
-    pub without_origin: bool,
+    pub is_nonpointed: bool,
 }
 
 impl RegionAttribute {
@@ -146,7 +146,7 @@ impl RegionAttribute {
 
     /// Returns whether the attribute refers to the assignment's left side, so that only a `stencil` specification can
     /// have it.
-    pub(super) fn is_of_stencils(self) -> bool {
+    pub(super) fn is_stencil_only(self) -> bool {
         matches!(self, Along | Free)
     }
 }
@@ -154,24 +154,24 @@ impl RegionAttribute {
 impl Attributes {
     /// Returns the required attributes that are still missing.
     pub(super) fn missing<'f>(&'f self, form: &'f ConstantForm) -> impl Iterator<Item = RegionAttribute> + 'f {
-        form.required.iter().copied().filter(|attribute| !self.given.contains(attribute))
+        form.required.iter().copied().filter(|attribute| !self.present.contains(attribute))
     }
 
     /// Returns the attributes that may still be added, in order. `directed` is whether the attributes that refer to the
     /// left side are allowed.
     pub(super) fn possible(&self, form: &ConstantForm, directed: bool) -> BTreeSet<RegionAttribute> {
-        let has_direction = self.given.iter().any(|attribute| attribute.is_of_stencils());
-        let optional = form.optional.iter().copied().filter(|attribute| !self.given.contains(attribute));
-        let is_allowed = |attribute: &RegionAttribute| !attribute.is_of_stencils() || directed && !has_direction;
+        let has_direction = self.present.iter().any(|attribute| attribute.is_stencil_only());
+        let optional = form.optional.iter().copied().filter(|attribute| !self.present.contains(attribute));
+        let is_allowed = |attribute: &RegionAttribute| !attribute.is_stencil_only() || directed && !has_direction;
         self.missing(form).chain(optional.filter(is_allowed)).collect()
     }
 
     /// Builds the region constant, or returns `None` if a required attribute is missing.
-    pub(super) fn constant(self, form: &ConstantForm) -> Option<RegionConstant> {
-        let interval = (form.interval)(&self)?.along(self.direction)?;
+    pub(super) fn into_constant(self, form: &ConstantForm) -> Option<RegionConstant> {
+        let interval = (form.interval)(&self)?.with_direction(self.direction)?;
         let (dimension, offset) = self.dimension?;
         match self.index_name {
-            Some(name) => RegionConstant::named(name, dimension, offset),
+            Some(name) => RegionConstant::for_named_index(name, dimension, offset),
             None => RegionConstant::new(interval, dimension, offset),
         }
     }

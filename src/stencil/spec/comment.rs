@@ -11,7 +11,7 @@ use camfort_source::indentation;
 const KEYWORDS: [&str; 3] = ["stencil", "access", "region"];
 
 /// The maximum edit distance at which a word counts as a misspelling of a keyword.
-const MISSPELT_BY: usize = 2;
+const MAX_MISSPELLING_DISTANCE: usize = 2;
 
 /// The character after the comment sign that marks a comment as a specification, such as the `=` in `!= stencil`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -47,7 +47,7 @@ pub struct CommentText<'a> {
     /// Source offset of the first byte of `text`.
     pub start: u32,
     /// Whether the comment is alone on its line.
-    pub own_line: bool,
+    pub has_own_line: bool,
     /// The number of statements before the comment. A specification cannot continue past a statement.
     pub statements_before: u32,
 }
@@ -60,7 +60,7 @@ pub struct SpecificationText {
     /// The marker after the comment sign.
     pub marker: Marker,
     /// Whether the specification is alone on its line, as is required.
-    pub own_line: bool,
+    pub has_own_line: bool,
     /// The comments that form the specification, as indices into the list passed to `specification_texts`.
     pub comments: Range<usize>,
     /// The start of each comment's part of the specification, as an offset in `text` and an offset in the source.
@@ -85,8 +85,8 @@ pub fn specification_texts(comments: &[CommentText<'_>]) -> Vec<SpecificationTex
         let first = next;
         next += 1;
         let Some((marker, start)) = recognise(comments[first].text) else { continue };
-        let specification = joined(comments, first, marker, start);
-        if is_meant(marker, &specification.text) {
+        let specification = join_comments(comments, first, marker, start);
+        if is_intended_specification(marker, &specification.text) {
             next = specification.comments.end;
             specifications.push(specification);
         }
@@ -96,7 +96,7 @@ pub fn specification_texts(comments: &[CommentText<'_>]) -> Vec<SpecificationTex
 
 /// Returns whether a comment that starts like a specification is intended as a specification. If its marker is `!`, `<`
 /// or `>`, which documentation comments use too, the comment must contain `::`.
-pub fn is_meant(marker: Marker, text: &[u8]) -> bool {
+pub fn is_intended_specification(marker: Marker, text: &[u8]) -> bool {
     marker == Marker::Equals || text.windows(2).any(|pair| pair == b"::")
 }
 
@@ -125,26 +125,26 @@ pub fn recognise(comment: &[u8]) -> Option<(Marker, usize)> {
 
 /// Finds a misspelt keyword after the marker `=`, and returns its range in the comment and the correct keyword.
 pub fn misspelt_keyword(comment: &[u8]) -> Option<(Range<usize>, &'static str)> {
-    comment.get(blanks(comment)).filter(|&&sign| Marker::from_sign(sign) == Some(Marker::Equals))?;
+    comment.get(count_blanks(comment)).filter(|&&sign| Marker::from_sign(sign) == Some(Marker::Equals))?;
     let (_, start) = after_marker(comment)?;
     let length = comment[start..].iter().take_while(|byte| is_word_byte(**byte)).count();
     let word = std::str::from_utf8(&comment[start..start + length]).ok().filter(|word| !word.is_empty())?;
     let word = word.to_ascii_lowercase();
     let distance = |keyword: &&str| strsim::levenshtein(&word, keyword);
     let nearest = KEYWORDS.into_iter().min_by_key(distance)?;
-    (1..=MISSPELT_BY).contains(&distance(&nearest)).then_some((start..start + length, nearest))
+    (1..=MAX_MISSPELLING_DISTANCE).contains(&distance(&nearest)).then_some((start..start + length, nearest))
 }
 
 /// Returns the marker at the start of a comment, and the offset of the first non-blank text after it.
 fn after_marker(comment: &[u8]) -> Option<(Marker, usize)> {
-    let offset = blanks(comment);
+    let offset = count_blanks(comment);
     let marker = Marker::from_sign(*comment.get(offset)?)?;
-    Some((marker, offset + 1 + blanks(&comment[offset + 1..])))
+    Some((marker, offset + 1 + count_blanks(&comment[offset + 1..])))
 }
 
-fn joined(comments: &[CommentText<'_>], first: usize, marker: Marker, start: usize) -> SpecificationText {
+fn join_comments(comments: &[CommentText<'_>], first: usize, marker: Marker, start: usize) -> SpecificationText {
     let head = &comments[first];
-    let mut text = without_note(&head.text[start..]).to_vec();
+    let mut text = without_trailing_comment(&head.text[start..]).to_vec();
     let mut parts = vec![(0, head.start + start as u32)];
     let mut end = first + 1;
     while let Some(content) = text.trim_ascii_end().strip_suffix(b"&").map(<[u8]>::len) {
@@ -155,7 +155,7 @@ fn joined(comments: &[CommentText<'_>], first: usize, marker: Marker, start: usi
         }
         text.truncate(content);
         parts.push((content, next.start + from as u32 + 1));
-        let content = without_note(&next.text[from + 1..]);
+        let content = without_trailing_comment(&next.text[from + 1..]);
         text.extend_from_slice(content);
         end += 1;
         // A line with only `&` is not continued, because that sign is the leading one.
@@ -163,11 +163,11 @@ fn joined(comments: &[CommentText<'_>], first: usize, marker: Marker, start: usi
             break;
         }
     }
-    SpecificationText { text, marker, own_line: head.own_line, comments: first..end, parts }
+    SpecificationText { text, marker, has_own_line: head.has_own_line, comments: first..end, parts }
 }
 
 /// Strips a trailing comment from a line of a specification. The specification language itself never uses `!`.
-fn without_note(text: &[u8]) -> &[u8] {
+fn without_trailing_comment(text: &[u8]) -> &[u8] {
     match memchr::memchr(b'!', text) {
         Some(note) => text[..note].trim_ascii_end(),
         None => text,
@@ -175,10 +175,10 @@ fn without_note(text: &[u8]) -> &[u8] {
 }
 
 fn continues(head: &CommentText<'_>, next: &CommentText<'_>) -> bool {
-    head.own_line && next.own_line && head.statements_before == next.statements_before
+    head.has_own_line && next.has_own_line && head.statements_before == next.statements_before
 }
 
-fn blanks(text: &[u8]) -> usize {
+fn count_blanks(text: &[u8]) -> usize {
     let spaces = indentation(text);
     spaces + text[spaces..].iter().take_while(|byte| matches!(byte, b' ' | b'\t')).count()
 }
@@ -191,7 +191,7 @@ pub(super) fn is_word_byte(byte: u8) -> bool {
 mod tests {
     use super::*;
 
-    fn found(comment: &str) -> Option<(Marker, &str)> {
+    fn recognised(comment: &str) -> Option<(Marker, &str)> {
         recognise(comment.as_bytes()).map(|(marker, start)| (marker, &comment[start..]))
     }
 
@@ -202,7 +202,7 @@ mod tests {
             .iter()
             .map(|line| {
                 let comment =
-                    CommentText { text: line.as_bytes(), start: start + 1, own_line: true, statements_before: 0 };
+                    CommentText { text: line.as_bytes(), start: start + 1, has_own_line: true, statements_before: 0 };
                 start += line.len() as u32 + 2;
                 comment
             })
@@ -222,11 +222,11 @@ mod tests {
 
     #[test]
     fn the_marker_and_a_whole_word_make_a_specification() {
-        assert_eq!(found("= stencil x"), Some((Marker::Equals, "stencil x")));
-        assert_eq!(found("   =   STENCIL"), Some((Marker::Equals, "STENCIL")));
-        assert_eq!(found(">access readOnce"), Some((Marker::Greater, "access readOnce")));
-        assert_eq!(found("<\tregion::r"), Some((Marker::Less, "region::r")));
-        assert_eq!(found("! access"), Some((Marker::Exclamation, "access")));
+        assert_eq!(recognised("= stencil x"), Some((Marker::Equals, "stencil x")));
+        assert_eq!(recognised("   =   STENCIL"), Some((Marker::Equals, "STENCIL")));
+        assert_eq!(recognised(">access readOnce"), Some((Marker::Greater, "access readOnce")));
+        assert_eq!(recognised("<\tregion::r"), Some((Marker::Less, "region::r")));
+        assert_eq!(recognised("! access"), Some((Marker::Exclamation, "access")));
         for comment in [
             "= stencils",
             "= stencil-like",
@@ -239,7 +239,7 @@ mod tests {
             "= a stencil",
             "===",
         ] {
-            assert_eq!(found(comment), None, "{comment}");
+            assert_eq!(recognised(comment), None, "{comment}");
         }
     }
 

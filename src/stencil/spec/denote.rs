@@ -2,13 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use camfort_math::region::{Component, DecodedIndex, Direction, Interval, IntervalScheme, Scheme, Unf, shortest};
+use camfort_math::region::{
+    Component, DecodedIndex, Direction, Interval, IntervalScheme, Scheme, UnionNormalForm, shortest_cover,
+};
 
-use super::tree::{Region, RegionConstant, SpelledName, convert};
+use super::tree::{Region, RegionConstant, SpelledName, union_to_region};
 
 /// The maximum array rank for which regions are evaluated. It allows a reference such as `a(…)%b(…)%c(…)%d(…)` with
 /// fifteen subscripts in each part. Region variables belong to no array, so they are evaluated at this rank.
-pub const HIGHEST_RANK: usize = 60;
+pub const MAX_RANK: usize = 60;
 
 /// The maximum number of products in an expanded region expression. A readable specification has far fewer.
 const MAX_PRODUCTS: usize = 2048;
@@ -17,9 +19,9 @@ const MAX_PRODUCTS: usize = 2048;
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Denotation {
     /// The set of index vectors that the expression denotes.
-    pub union: Unf<Interval>,
+    pub union: UnionNormalForm<Interval>,
     /// Number of products when the expression is written out as a sum of products.
-    pub products: u64,
+    pub product_count: u64,
     /// The spellings of the named constants that are used as fixed indices, keyed by dimension (from 1) and encoded
     /// index.
     pub names: BTreeMap<(usize, i64), String>,
@@ -35,24 +37,24 @@ impl Denotation {
 /// The information that is needed to evaluate a region expression: the values of its names, and the default loop
 /// variables.
 #[derive(Clone, Copy)]
-pub struct Meanings<'m> {
+pub struct RegionEnvironment<'m> {
     /// Returns the region of a region variable, given its lower-case name. The region was evaluated at the declaration,
-    /// for rank [`HIGHEST_RANK`] and with an empty `usual`.
+    /// for rank [`MAX_RANK`] and with an empty `default_dimensions`.
     pub regions: &'m dyn Fn(&str) -> Option<Denotation>,
     /// The value of a named constant, by its name in lower case; `None` if it is not known.
     pub constants: &'m dyn Fn(&str) -> Option<i64>,
     /// For each dimension of the array, the dimension of the left side (from 1) whose loop variable is the default,
     /// used when a region constant has no `along` attribute. Dimensions beyond the end of the slice have no default.
-    pub usual: &'m [Option<usize>],
+    pub default_dimensions: &'m [Option<usize>],
 }
 
-impl Meanings<'_> {
+impl RegionEnvironment<'_> {
     /// Removes a redundant `along` from an interval in dimension `dimension` (from 0). It is redundant if it names the
     /// dimension of the left side that is already the default there.
-    fn along_usual(&self, interval: &Interval, dimension: usize) -> Interval {
-        let usual_direction = self.usual.get(dimension).copied().flatten().map(Direction::Along);
+    fn without_redundant_along(&self, interval: &Interval, dimension: usize) -> Interval {
+        let usual_direction = self.default_dimensions.get(dimension).copied().flatten().map(Direction::Along);
         let is_usual = usual_direction.is_some() && interval.direction() == usual_direction;
-        interval.along(Direction::Usual).filter(|_| is_usual).unwrap_or(*interval)
+        interval.with_direction(Direction::Usual).filter(|_| is_usual).unwrap_or(*interval)
     }
 }
 
@@ -83,7 +85,7 @@ pub enum DenoteError {
 /// # Errors
 ///
 /// When a region variable is not in scope, a dimension exceeds the rank, or the expression is too large.
-pub fn denote(region: &Region, rank: usize, meanings: &Meanings<'_>) -> Result<Denotation, DenoteError> {
+pub fn denote(region: &Region, rank: usize, meanings: &RegionEnvironment<'_>) -> Result<Denotation, DenoteError> {
     match region {
         Region::Constant(constant) => denote_constant(constant, rank, meanings),
         Region::Variable(name) => {
@@ -92,24 +94,25 @@ pub fn denote(region: &Region, rank: usize, meanings: &Meanings<'_>) -> Result<D
         }
         Region::Sum(operands) => {
             let mut schemes = Vec::new();
-            let mut sum = Denotation { union: Unf::empty(rank), products: 0, names: BTreeMap::new() };
+            let mut sum = Denotation { union: UnionNormalForm::empty(rank), product_count: 0, names: BTreeMap::new() };
             for operand in operands {
                 let meaning = denote(operand, rank, meanings)?;
-                sum.products = sum.products.saturating_add(meaning.products);
+                sum.product_count = sum.product_count.saturating_add(meaning.product_count);
                 sum.names.extend(meaning.names);
                 schemes.extend(meaning.union.schemes().iter().cloned());
-                schemes = within_bounds(rank, schemes)?;
+                schemes = limit_products(rank, schemes)?;
             }
-            Ok(Denotation { union: Unf::new(rank, schemes).drop_subsumed(), ..sum })
+            Ok(Denotation { union: UnionNormalForm::new(rank, schemes).drop_subsumed(), ..sum })
         }
         Region::Product(operands) => {
-            let mut meaning = Denotation { union: Unf::every(rank), products: 1, names: BTreeMap::new() };
+            let mut meaning =
+                Denotation { union: UnionNormalForm::unconstrained(rank), product_count: 1, names: BTreeMap::new() };
             for operand in operands {
                 let next = denote(operand, rank, meanings)?;
-                meaning.products = meaning.products.saturating_mul(next.products);
+                meaning.product_count = meaning.product_count.saturating_mul(next.product_count);
                 meaning.names.extend(next.names);
                 let common = intersect(&meaning.union, &next.union)?;
-                meaning.union = Unf::new(rank, common).drop_subsumed();
+                meaning.union = UnionNormalForm::new(rank, common).drop_subsumed();
             }
             Ok(meaning)
         }
@@ -118,13 +121,17 @@ pub fn denote(region: &Region, rank: usize, meanings: &Meanings<'_>) -> Result<D
 
 /// Returns the shortest region expression that denotes the same set as `meaning`. Returns `None` if the original
 /// expression, once expanded to a sum of products, is already minimal, or if the set is empty.
-pub fn shorter(meaning: &Denotation) -> Option<Region> {
-    let best = shortest(&meaning.union)?;
-    let is_shorter = (best.schemes().len() as u64) < meaning.products;
-    is_shorter.then(|| convert(&best, &|dimension, code| meaning.index_name(dimension, code))).flatten()
+pub fn shorter_region(meaning: &Denotation) -> Option<Region> {
+    let best = shortest_cover(&meaning.union)?;
+    let is_shorter = (best.schemes().len() as u64) < meaning.product_count;
+    is_shorter.then(|| union_to_region(&best, &|dimension, code| meaning.index_name(dimension, code))).flatten()
 }
 
-fn denote_constant(constant: &RegionConstant, rank: usize, meanings: &Meanings<'_>) -> Result<Denotation, DenoteError> {
+fn denote_constant(
+    constant: &RegionConstant,
+    rank: usize,
+    meanings: &RegionEnvironment<'_>,
+) -> Result<Denotation, DenoteError> {
     let dimension = constant.dimension();
     if dimension > rank {
         return Err(DenoteError::InvalidDimension { dimension, rank, offset: constant.dimension_offset });
@@ -136,16 +143,17 @@ fn denote_constant(constant: &RegionConstant, rank: usize, meanings: &Meanings<'
             let (base, offset) = key.split_at(key.find(['+', '-']).unwrap_or(key.len()));
             let value = (meanings.constants)(base).and_then(|value| value.checked_add(offset.parse().unwrap_or(0)));
             let value = value.map(DecodedIndex::Fixed);
-            let encodable_index = value.and_then(|index| Some((index, index.code()?)));
+            let encodable_index = value.and_then(|index| Some((index, index.encode()?)));
             let index = encodable_index.map_or_else(|| DecodedIndex::named(&name.text), |(index, _)| index);
-            names.extend(index.code().map(|code| ((dimension, code), name.text.clone())));
+            names.extend(index.encode().map(|code| ((dimension, code), name.text.clone())));
             Interval::from_index(index)
         }
-        None => meanings.along_usual(&constant.interval(), dimension - 1),
+        None => meanings.without_redundant_along(&constant.interval(), dimension - 1),
     };
-    let component = |position| if position + 1 == dimension { Component::Within(interval) } else { Component::Every };
+    let component =
+        |position| if position + 1 == dimension { Component::Within(interval) } else { Component::Unconstrained };
     let scheme = Scheme::new((0..rank).map(component).collect());
-    Ok(Denotation { union: Unf::new(rank, [scheme]), products: 1, names })
+    Ok(Denotation { union: UnionNormalForm::new(rank, [scheme]), product_count: 1, names })
 }
 
 /// Adapts the region of a region variable to the rank and default loop variables of one array. Fails if the region
@@ -154,40 +162,45 @@ fn restrict(
     meaning: Denotation,
     rank: usize,
     name: &SpelledName,
-    meanings: &Meanings<'_>,
+    meanings: &RegionEnvironment<'_>,
 ) -> Result<Denotation, DenoteError> {
-    let constrained = |scheme: &IntervalScheme| scheme.components.iter().rposition(|component| !component.is_every());
+    let constrained =
+        |scheme: &IntervalScheme| scheme.components.iter().rposition(|component| !component.is_unconstrained());
     let highest = meaning.union.schemes().iter().filter_map(constrained).max().map_or(0, |dimension| dimension + 1);
     if highest > rank {
         return Err(DenoteError::InvalidDimension { dimension: highest, rank, offset: name.offset });
     }
     let to_rank = |scheme: &IntervalScheme| {
-        let components = scheme.components.iter().copied().chain(std::iter::repeat(Component::Every)).take(rank);
-        let along_usual = components
-            .enumerate()
-            .map(|(dimension, component)| component.map(|interval| meanings.along_usual(interval, dimension)));
+        let components =
+            scheme.components.iter().copied().chain(std::iter::repeat(Component::Unconstrained)).take(rank);
+        let along_usual = components.enumerate().map(|(dimension, component)| {
+            component.map(|interval| meanings.without_redundant_along(interval, dimension))
+        });
         Scheme::new(along_usual.collect())
     };
     let schemes: Vec<_> = meaning.union.schemes().iter().map(to_rank).collect();
-    Ok(Denotation { union: Unf::new(rank, schemes).drop_subsumed(), ..meaning })
+    Ok(Denotation { union: UnionNormalForm::new(rank, schemes).drop_subsumed(), ..meaning })
 }
 
-fn intersect(left: &Unf<Interval>, right: &Unf<Interval>) -> Result<Vec<IntervalScheme>, DenoteError> {
+fn intersect(
+    left: &UnionNormalForm<Interval>,
+    right: &UnionNormalForm<Interval>,
+) -> Result<Vec<IntervalScheme>, DenoteError> {
     let mut common = Vec::new();
     for left_scheme in left.schemes() {
         common.extend(right.schemes().iter().filter_map(|right_scheme| left_scheme.intersection(right_scheme)));
-        common = within_bounds(left.rank(), common)?;
+        common = limit_products(left.rank(), common)?;
     }
     Ok(common)
 }
 
 /// If a region has more than `MAX_PRODUCTS` products, removes each product that another one contains. Fails if too many
 /// products remain.
-fn within_bounds(rank: usize, schemes: Vec<IntervalScheme>) -> Result<Vec<IntervalScheme>, DenoteError> {
+fn limit_products(rank: usize, schemes: Vec<IntervalScheme>) -> Result<Vec<IntervalScheme>, DenoteError> {
     if schemes.len() <= MAX_PRODUCTS {
         return Ok(schemes);
     }
-    let reduced = Unf::new(rank, schemes).drop_subsumed();
+    let reduced = UnionNormalForm::new(rank, schemes).drop_subsumed();
     if reduced.schemes().len() > MAX_PRODUCTS / 2 {
         return Err(DenoteError::TooLarge);
     }
@@ -207,30 +220,34 @@ mod tests {
     }
 
     fn meaning(text: &str, rank: usize) -> Result<Denotation, DenoteError> {
-        let no_meanings = Meanings { regions: &|_| None, constants: &|_| None, usual: &[] };
-        let cross = denote(&region("pointed(dim=1) + pointed(dim=2)"), HIGHEST_RANK, &no_meanings).expect("valid");
+        let no_meanings = RegionEnvironment { regions: &|_| None, constants: &|_| None, default_dimensions: &[] };
+        let cross = denote(&region("pointed(dim=1) + pointed(dim=2)"), MAX_RANK, &no_meanings).expect("valid");
         let turned_text = "pointed(along=2, dim=1)*fixed(at=Wall, dim=2)";
-        let turned_region = denote(&region(turned_text), HIGHEST_RANK, &no_meanings).expect("valid");
+        let turned_region = denote(&region(turned_text), MAX_RANK, &no_meanings).expect("valid");
         let regions = |name: &str| match name {
             "cross" => Some(cross.clone()),
             "turned" => Some(turned_region.clone()),
             _ => None,
         };
         let constants = |name: &str| (name == "n").then_some(30);
-        denote(&region(text), rank, &Meanings { regions: &regions, constants: &constants, usual: &[Some(1), Some(2)] })
+        denote(
+            &region(text),
+            rank,
+            &RegionEnvironment { regions: &regions, constants: &constants, default_dimensions: &[Some(1), Some(2)] },
+        )
     }
 
     fn shorter_text(text: &str, rank: usize) -> Option<String> {
-        shorter(&meaning(text, rank).expect("valid")).map(|region| region.to_string())
+        shorter_region(&meaning(text, rank).expect("valid")).map(|region| region.to_string())
     }
 
     #[test]
     fn constants_and_operators_have_their_meaning() {
         let star = meaning("pointed(dim=1)*(forward(depth=2, dim=2, nonpointed) + Cross)", 2).expect("valid");
-        assert_eq!(star.products, 3);
+        assert_eq!(star.product_count, 3);
         let inside_points = [[0, 1], [0, 2], [0, 0], [0, 7]];
-        assert!(inside_points.iter().all(|point| star.union.holds(point)));
-        assert!(![[1, 1], [1, 0]].iter().any(|point| star.union.holds(point)));
+        assert!(inside_points.iter().all(|point| star.union.contains(point)));
+        assert!(![[1, 1], [1, 0]].iter().any(|point| star.union.contains(point)));
         assert!(meaning("pointed(dim=1)*forward(depth=1, dim=1, nonpointed)", 1).expect("valid").union.is_empty());
     }
 
@@ -244,10 +261,10 @@ mod tests {
         let swapped = denote(
             &region("turned"),
             2,
-            &Meanings {
+            &RegionEnvironment {
                 regions: &|_| Some(meaning("pointed(along=2, dim=1) + pointed(dim=1)", 2).expect("valid")),
                 constants: &|_| None,
-                usual: &[Some(2), Some(1)],
+                default_dimensions: &[Some(2), Some(1)],
             },
         );
         assert_eq!(swapped.expect("valid").union, union("pointed(dim=1)"));
@@ -278,7 +295,7 @@ mod tests {
         assert_eq!(meaning("cross", 1), Err(DenoteError::InvalidDimension { dimension: 2, rank: 1, offset: 14 }));
         assert!(matches!(meaning("other", 1), Err(DenoteError::UnknownVariable(name)) if name.text == "other"));
         let huge = format!("pointed(dim={})", u64::MAX / 2);
-        assert!(matches!(meaning(&huge, HIGHEST_RANK), Err(DenoteError::InvalidDimension { .. })));
+        assert!(matches!(meaning(&huge, MAX_RANK), Err(DenoteError::InvalidDimension { .. })));
     }
 
     #[test]

@@ -2,7 +2,7 @@
 //! `grammar/specification.ebnf`).
 //!
 //! Glossary: a *marker* (`=`, `!`, `<`, `>`) makes a comment a specification; a *region constant* is an interval in one
-//! dimension; a *region variable* is a name for a region; the function `convert` turns a union of interval schemes into
+//! dimension; a *region variable* is a name for a region; the function `union_to_region` turns a union of interval schemes into
 //! an expression.
 
 mod attribute;
@@ -16,13 +16,14 @@ mod tests;
 mod tree;
 
 pub use comment::{
-    CommentText, Marker, SpecificationText, is_declaration, is_meant, misspelt_keyword, recognise, specification_texts,
+    CommentText, Marker, SpecificationText, is_declaration, is_intended_specification, misspelt_keyword, recognise,
+    specification_texts,
 };
-pub use denote::{Denotation, DenoteError, HIGHEST_RANK, Meanings, denote, shorter};
-pub use paper::on_paper;
+pub use denote::{Denotation, DenoteError, MAX_RANK, RegionEnvironment, denote, shorter_region};
+pub use paper::to_paper_model;
 pub use parse::{MAX_NESTING, OldSpelling, ParsedSpecification, SyntaxError, parse};
 pub use print::specification_text;
 pub use tree::{
     Approximation, ComputationKind, IndexNames, Region, RegionConstant, RegionDeclaration, Specification,
-    SpecificationLine, SpelledName, convert, flatten, shifted_name,
+    SpecificationLine, SpelledName, flatten, shifted_name, union_to_region,
 };

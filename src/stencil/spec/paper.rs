@@ -1,19 +1,19 @@
 //! Restricts a region to the language of the paper.
 
-use camfort_math::region::{Component, Direction, Interval, IntervalScheme, Unf};
+use camfort_math::region::{Component, Direction, Interval, IntervalScheme, UnionNormalForm};
 
 /// Converts a region to the paper's model, which ignores which loop variable an offset is relative to, and treats fixed
 /// indices as unconstrained.
-pub fn on_paper(union: &Unf<Interval>) -> Unf<Interval> {
+pub fn to_paper_model(union: &UnionNormalForm<Interval>) -> UnionNormalForm<Interval> {
     let simplify = |component: &Component<Interval>| match component {
         Component::Within(interval) => match interval.direction() {
-            Some(_) => interval.along(Direction::Usual).map_or(Component::Every, Component::Within),
-            None => Component::Every,
+            Some(_) => interval.with_direction(Direction::Usual).map_or(Component::Unconstrained, Component::Within),
+            None => Component::Unconstrained,
         },
-        Component::Every => Component::Every,
+        Component::Unconstrained => Component::Unconstrained,
     };
     let scheme = |scheme: &IntervalScheme| IntervalScheme::new(scheme.components.iter().map(simplify).collect());
-    Unf::new(union.rank(), union.schemes().iter().map(scheme))
+    UnionNormalForm::new(union.rank(), union.schemes().iter().map(scheme))
 }
 
 #[cfg(test)]
@@ -28,14 +28,14 @@ mod tests {
             component_for(DecodedIndex::Offset(Direction::Along(2), 3)),
             component_for(DecodedIndex::Offset(Direction::Free, 0)),
             component_for(DecodedIndex::Fixed(1)),
-            Component::Every,
+            Component::Unconstrained,
         ]);
         let expected = IntervalScheme::new(vec![
             component_for(DecodedIndex::Offset(Direction::Usual, 3)),
             Component::Within(Interval::ORIGIN),
-            Component::Every,
-            Component::Every,
+            Component::Unconstrained,
+            Component::Unconstrained,
         ]);
-        assert_eq!(on_paper(&Unf::new(4, [scheme])), Unf::new(4, [expected]));
+        assert_eq!(to_paper_model(&UnionNormalForm::new(4, [scheme])), UnionNormalForm::new(4, [expected]));
     }
 }

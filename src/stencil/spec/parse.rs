@@ -5,7 +5,7 @@
 
 use std::cell::RefCell;
 
-use camfort_math::region::{DecodedIndex, Direction, HIGHEST_DIMENSION, REACH};
+use camfort_math::region::{DecodedIndex, Direction, MAX_DIMENSION, MAX_ENCODED_MAGNITUDE};
 use nom::branch::alt;
 use nom::bytes::complete::{tag, take_while, take_while1};
 use nom::combinator::{cut, opt, peek, recognize, verify};
@@ -15,7 +15,7 @@ use nom::sequence::{delimited, pair, preceded};
 use nom::{IResult, Parser};
 
 use super::attribute::RegionAttribute::{self, Along, At, By, Depth, Dim, Free, Nonpointed};
-use super::attribute::{Attributes, CONSTANTS, ConstantForm};
+use super::attribute::{Attributes, CONSTANT_FORMS, ConstantForm};
 use super::comment::is_word_byte;
 use super::tree::{
     Approximation, ComputationKind, Region, RegionDeclaration, Specification, SpecificationLine, SpelledName, flatten,
@@ -64,8 +64,8 @@ pub fn parse(text: &[u8]) -> Result<ParsedSpecification, SyntaxError> {
     let parser_state = SpecificationParser { length: text.len(), old_spellings: RefCell::new(Vec::new()) };
     match parser_state.line(text) {
         Ok((_, line)) => Ok(ParsedSpecification { line, old_spellings: parser_state.old_spellings.into_inner() }),
-        Err(nom::Err::Error(failure) | nom::Err::Failure(failure)) => Err(describe(text, failure)),
-        Err(nom::Err::Incomplete(_)) => Err(describe(text, failure(&[], "a complete specification"))),
+        Err(nom::Err::Error(failure) | nom::Err::Failure(failure)) => Err(syntax_error(text, failure)),
+        Err(nom::Err::Incomplete(_)) => Err(syntax_error(text, failure(&[], "a complete specification"))),
     }
 }
 
@@ -93,12 +93,12 @@ fn failure(input: Remaining<'_>, expected: &str) -> ParseFailure {
     ParseFailure { remaining: input.len(), expected: expected.to_owned() }
 }
 
-fn stop<'a, T>(input: Remaining<'a>, expected: &str) -> Parse<'a, T> {
+fn fail<'a, T>(input: Remaining<'a>, expected: &str) -> Parse<'a, T> {
     Err(nom::Err::Failure(failure(input, expected)))
 }
 
 /// Converts a failure to an error for the user. Trailing blanks do not count as part of the text.
-fn describe(text: &[u8], failure: ParseFailure) -> SyntaxError {
+fn syntax_error(text: &[u8], failure: ParseFailure) -> SyntaxError {
     let offset = text.len().saturating_sub(failure.remaining).min(text.trim_ascii_end().len());
     let rest = text[offset..].trim_ascii_end();
     let word = rest.iter().take_while(|byte| is_word_byte(**byte)).count();
@@ -142,7 +142,7 @@ const MODIFIERS: [&str; 3] = ["readonce", "atmost", "atleast"];
 
 /// The parser's context for a region expression: the nesting depth, and the kind of specification.
 #[derive(Clone, Copy)]
-struct RegionPlace {
+struct RegionContext {
     /// The number of open parentheses.
     depth: usize,
     /// Whether the region is in an `access` specification, where attributes cannot refer to the left side.
@@ -168,7 +168,7 @@ impl SpecificationParser {
             Some(b"stencil") => self.specification(ComputationKind::Stencil, rest),
             Some(b"access") => self.specification(ComputationKind::Access, rest),
             Some(b"region") => self.declaration(rest),
-            _ => stop(start, "'stencil', 'access' or 'region'"),
+            _ => fail(start, "'stencil', 'access' or 'region'"),
         }
     }
 
@@ -178,11 +178,11 @@ impl SpecificationParser {
         let (start, ()) = blanks(input)?;
         let (input, name) = expect(word, "a name for the region", start)?;
         if is_reserved(name) {
-            return stop(start, "a name for the region that is not a keyword");
+            return fail(start, "a name for the region that is not a keyword");
         }
         let name = self.name(start, name);
         let (input, ()) = expect(sign("="), "'='", input)?;
-        let (input, region) = self.sum(input, RegionPlace { depth: 0, in_access: false })?;
+        let (input, region) = self.sum(input, RegionContext { depth: 0, in_access: false })?;
         let (input, ()) = end(input, "'+', '*' or the end of the line")?;
         Ok((input, SpecificationLine::Declaration(RegionDeclaration { name, region })))
     }
@@ -191,7 +191,7 @@ impl SpecificationParser {
     fn specification<'a>(&self, kind: ComputationKind, input: Remaining<'a>) -> Parse<'a, SpecificationLine> {
         let (input, (read_once, approximation)) = modifiers(input)?;
         let in_access = kind == ComputationKind::Access;
-        let (input, region) = self.sum(input, RegionPlace { depth: 0, in_access })?;
+        let (input, region) = self.sum(input, RegionContext { depth: 0, in_access })?;
         let (input, ()) = expect(sign("::"), "'+', '*' or '::'", input)?;
         let (mut input, first) = self.variable(input)?;
         let mut variables = vec![first];
@@ -230,54 +230,57 @@ impl SpecificationParser {
     }
 
     /// region = product { "+" product }
-    fn sum<'a>(&self, input: Remaining<'a>, context: RegionPlace) -> Parse<'a, Region> {
+    fn sum<'a>(&self, input: Remaining<'a>, context: RegionContext) -> Parse<'a, Region> {
         let product = |input| self.product(input, context);
         let (rest, (first, other_terms)) = pair(product, many0(preceded(sign("+"), cut(product)))).parse(input)?;
         combine(rest, first, other_terms, Region::Sum)
     }
 
     /// product = factor { "*" factor }
-    fn product<'a>(&self, input: Remaining<'a>, context: RegionPlace) -> Parse<'a, Region> {
+    fn product<'a>(&self, input: Remaining<'a>, context: RegionContext) -> Parse<'a, Region> {
         let factor = |input| self.factor(input, context);
         let (rest, (first, other_factors)) = pair(factor, many0(preceded(sign("*"), cut(factor)))).parse(input)?;
         combine(rest, first, other_factors, Region::Product)
     }
 
     /// factor = "(" region ")" | constant | region-variable
-    fn factor<'a>(&self, input: Remaining<'a>, context: RegionPlace) -> Parse<'a, Region> {
+    fn factor<'a>(&self, input: Remaining<'a>, context: RegionContext) -> Parse<'a, Region> {
         let (start, ()) = blanks(input)?;
         if start.first() == Some(&b'(') {
             if context.depth == MAX_NESTING {
-                return stop(start, &format!("a region with at most {MAX_NESTING} nested parentheses"));
+                return fail(start, &format!("a region with at most {MAX_NESTING} nested parentheses"));
             }
-            let inner = RegionPlace { depth: context.depth + 1, ..context };
+            let inner = RegionContext { depth: context.depth + 1, ..context };
             let close = |input| expect(sign(")"), "'+', '*' or ')'", input);
             return delimited(sign("("), |input| self.sum(input, inner), close).parse(start);
         }
         let (rest, name) = expect(word, "a region", start)?;
-        if let Some(form) = CONSTANTS.iter().find(|form| name.eq_ignore_ascii_case(form.word.as_bytes())) {
-            if let Some(new_spelling) = form.now {
-                self.warn(start, form.word, new_spelling);
+        if let Some(form) = CONSTANT_FORMS.iter().find(|form| name.eq_ignore_ascii_case(form.keyword.as_bytes())) {
+            if let Some(new_spelling) = form.replacement_keyword {
+                self.record_old_spelling(start, form.keyword, new_spelling);
             }
             return self.constant(form, rest, context);
         }
         if is_reserved(name) {
-            return stop(start, "a region");
+            return fail(start, "a region");
         }
         if peek(sign("(")).parse(rest).is_ok() {
-            let words = CONSTANTS.iter().filter(|form| form.now.is_none()).map(|form| format!("'{}'", form.word));
-            return stop(start, &list(words, "or"));
+            let words = CONSTANT_FORMS
+                .iter()
+                .filter(|form| form.replacement_keyword.is_none())
+                .map(|form| format!("'{}'", form.keyword));
+            return fail(start, &join_items(words, "or"));
         }
         Ok((rest, Region::Variable(self.name(start, name))))
     }
 
     /// Parses the parenthesised attributes of a constant: "(" attribute { [","] attribute } ")"
-    fn constant<'a>(&self, form: &ConstantForm, input: Remaining<'a>, context: RegionPlace) -> Parse<'a, Region> {
+    fn constant<'a>(&self, form: &ConstantForm, input: Remaining<'a>, context: RegionContext) -> Parse<'a, Region> {
         let (input, ()) = expect(sign("("), "'('", input)?;
         let mut attributes = Attributes::default();
         let (mut input, ()) = self.attribute(form, &mut attributes, input, context)?;
         loop {
-            let missing = list(attributes.missing(form).map(RegionAttribute::text), "and");
+            let missing = join_items(attributes.missing(form).map(RegionAttribute::text), "and");
             let may_end = missing.is_empty();
             let (start, ()) = blanks(input)?;
             if may_end && start.first() == Some(&b')') {
@@ -288,20 +291,20 @@ impl SpecificationParser {
             let next_word = word(next).ok().map(|(_, word)| word);
             let is_misplaced = next_word
                 .and_then(RegionAttribute::from_word)
-                .is_some_and(|next| context.in_access && next.is_of_stencils());
+                .is_some_and(|next| context.in_access && next.is_stencil_only());
             if may_end && attributes.possible(form, !context.in_access).is_empty() && !is_misplaced {
-                return stop(start, "')'");
+                return fail(start, "')'");
             }
             if comma.is_none() && next_word.is_none() {
                 let expected = if may_end { "',' or ')'".to_owned() } else { format!("',' and {missing}") };
-                return stop(next, &expected);
+                return fail(next, &expected);
             }
             (input, ()) = self.attribute(form, &mut attributes, rest, context)?;
         }
         let (rest, ()) = expect(sign(")"), "')'", input)?;
-        match attributes.constant(form) {
+        match attributes.into_constant(form) {
             Some(constant) => Ok((rest, Region::Constant(constant))),
-            None => stop(rest, "a region"),
+            None => fail(rest, "a region"),
         }
     }
 
@@ -311,28 +314,28 @@ impl SpecificationParser {
         form: &ConstantForm,
         attributes: &mut Attributes,
         input: Remaining<'a>,
-        context: RegionPlace,
+        context: RegionContext,
     ) -> Parse<'a, ()> {
         let (start, ()) = blanks(input)?;
         let possible = attributes.possible(form, !context.in_access);
-        let expected = list(possible.iter().copied().map(RegionAttribute::text), "or");
+        let expected = join_items(possible.iter().copied().map(RegionAttribute::text), "or");
         let (rest, name) = expect(word, &expected, start)?;
         let attribute = match RegionAttribute::from_word(name) {
             Some(attribute) if possible.contains(&attribute) => attribute,
-            Some(attribute) if context.in_access && attribute.is_of_stencils() => {
-                return stop(start, "an attribute that an 'access' can have");
+            Some(attribute) if context.in_access && attribute.is_stencil_only() => {
+                return fail(start, "an attribute that an 'access' can have");
             }
-            _ => return stop(start, &expected),
+            _ => return fail(start, &expected),
         };
-        attributes.given.insert(attribute);
+        attributes.present.insert(attribute);
         if name.eq_ignore_ascii_case(b"irreflexive") {
-            self.warn(start, "irreflexive", "nonpointed");
+            self.record_old_spelling(start, "irreflexive", "nonpointed");
         }
         let value = |input| expect(sign("="), "'='", input).and_then(|(input, ())| blanks(input));
         match attribute {
             Along => {
-                let (rest, dimension) = number(value(rest)?.0, HIGHEST_DIMENSION as i64)?;
-                attributes.direction = Direction::Along(usize::try_from(dimension).unwrap_or(HIGHEST_DIMENSION));
+                let (rest, dimension) = number(value(rest)?.0, MAX_DIMENSION as i64)?;
+                attributes.direction = Direction::Along(usize::try_from(dimension).unwrap_or(MAX_DIMENSION));
                 Ok((rest, ()))
             }
             At => {
@@ -351,7 +354,7 @@ impl SpecificationParser {
                 let (value_start, ()) = value(rest)?;
                 let (rest, shift) = integer(value_start, "an integer other than 0")?;
                 if shift == 0 {
-                    return stop(value_start, "an integer other than 0");
+                    return fail(value_start, "an integer other than 0");
                 }
                 attributes.by = Some(shift);
                 Ok((rest, ()))
@@ -373,19 +376,19 @@ impl SpecificationParser {
                 Ok((rest, ()))
             }
             Nonpointed => {
-                attributes.without_origin = true;
+                attributes.is_nonpointed = true;
                 Ok((rest, ()))
             }
         }
     }
 
-    fn warn(&self, input: Remaining<'_>, old: &'static str, new: &'static str) {
+    fn record_old_spelling(&self, input: Remaining<'_>, old: &'static str, new: &'static str) {
         self.old_spellings.borrow_mut().push(OldSpelling { offset: self.offset(input), old, new });
     }
 }
 
 /// Joins items for a message, as in `a, b or c`. `last` is the word before the last item.
-fn list(items: impl Iterator<Item = String>, last: &str) -> String {
+fn join_items(items: impl Iterator<Item = String>, last: &str) -> String {
     let items: Vec<String> = items.collect();
     match items.split_last() {
         Some((end, [])) => end.clone(),
@@ -403,13 +406,13 @@ fn expect<'a, T>(
 ) -> Parse<'a, T> {
     let (start, ()) = blanks(input)?;
     match parser.parse(start) {
-        Err(nom::Err::Error(_)) => stop(start, expected),
+        Err(nom::Err::Error(_)) => fail(start, expected),
         result => result,
     }
 }
 
 fn is_reserved(word: &[u8]) -> bool {
-    let reserved = MODIFIERS.into_iter().chain(CONSTANTS.iter().map(|form| form.word));
+    let reserved = MODIFIERS.into_iter().chain(CONSTANT_FORMS.iter().map(|form| form.keyword));
     reserved.into_iter().any(|reserved| word.eq_ignore_ascii_case(reserved.as_bytes()))
 }
 
@@ -425,7 +428,7 @@ fn modifiers(mut input: Remaining<'_>) -> Parse<'_, (bool, Approximation)> {
             Some(b"atmost") if approximation == Approximation::Exact => approximation = Approximation::AtMost,
             Some(b"atleast") if approximation == Approximation::Exact => approximation = Approximation::AtLeast,
             Some(b"readonce" | b"atmost" | b"atleast") => {
-                return stop(start, "a region (this kind of modifier is already present)");
+                return fail(start, "a region (this kind of modifier is already present)");
             }
             _ => return Ok((start, (read_once, approximation))),
         }
@@ -438,9 +441,9 @@ fn number(start: Remaining<'_>, maximum: i64) -> Parse<'_, i64> {
     let (rest, digits) = take_while(|byte: u8| byte.is_ascii_digit()).parse(start)?;
     match value_of(digits) {
         Some(value) if (1..=maximum).contains(&value) => Ok((rest, value)),
-        Some(value) if value > maximum => stop(start, &format!("an integer of at most {maximum}")),
-        None if !digits.is_empty() => stop(start, &format!("an integer of at most {maximum}")),
-        _ => stop(start, "a positive integer"),
+        Some(value) if value > maximum => fail(start, &format!("an integer of at most {maximum}")),
+        None if !digits.is_empty() => fail(start, &format!("an integer of at most {maximum}")),
+        _ => fail(start, "a positive integer"),
     }
 }
 
@@ -449,10 +452,10 @@ fn integer<'a>(start: Remaining<'a>, expected: &str) -> Parse<'a, i64> {
     let (unsigned, sign) = opt(alt((tag("+"), tag("-")))).parse(start)?;
     let (rest, digits) = take_while(|byte: u8| byte.is_ascii_digit()).parse(unsigned)?;
     let sign = if sign == Some(b"-") { -1 } else { 1 };
-    match value_of(digits).map(|value| sign * value).filter(|value| DecodedIndex::Fixed(*value).code().is_some()) {
+    match value_of(digits).map(|value| sign * value).filter(|value| DecodedIndex::Fixed(*value).encode().is_some()) {
         Some(value) => Ok((rest, value)),
-        None if digits.is_empty() => stop(start, expected),
-        None => stop(start, &format!("an integer of less than {} digits", REACH.ilog10() + 1)),
+        None if digits.is_empty() => fail(start, expected),
+        None => fail(start, &format!("an integer of less than {} digits", MAX_ENCODED_MAGNITUDE.ilog10() + 1)),
     }
 }
 
@@ -469,7 +472,7 @@ fn value_of(digits: &[u8]) -> Option<i64> {
 
 fn end<'a>(input: Remaining<'a>, expected: &str) -> Parse<'a, ()> {
     let (rest, ()) = blanks(input)?;
-    if rest.is_empty() { Ok((rest, ())) } else { stop(rest, expected) }
+    if rest.is_empty() { Ok((rest, ())) } else { fail(rest, expected) }
 }
 
 fn combine<'a>(
@@ -481,6 +484,6 @@ fn combine<'a>(
     let operands = std::iter::once(first).chain(other_operands).collect();
     match flatten(operands, operator) {
         Some(region) => Ok((rest, region)),
-        None => stop(rest, "a region"),
+        None => fail(rest, "a region"),
     }
 }

@@ -3,11 +3,11 @@
 
 use std::fmt::{Display, Formatter, Result};
 
-use camfort_math::region::{DecodedIndex, Direction, Interval, IntervalKind, Unf};
+use camfort_math::region::{DecodedIndex, Direction, Interval, IntervalKind, UnionNormalForm};
 
 use super::tree::{
     Approximation, ComputationKind, IndexNames, Region, RegionConstant, RegionDeclaration, Specification,
-    SpecificationLine, SpelledName, convert,
+    SpecificationLine, SpelledName, union_to_region,
 };
 
 /// Returns the text of an inferred specification, such as
@@ -17,11 +17,11 @@ pub fn specification_text<V: AsRef<str>>(
     kind: ComputationKind,
     read_once: bool,
     approximation: Approximation,
-    union: &Unf<Interval>,
+    union: &UnionNormalForm<Interval>,
     names: IndexNames<'_>,
     variables: &[V],
 ) -> Option<String> {
-    let region = convert(union, names)?;
+    let region = union_to_region(union, names)?;
     let variables: Vec<SpelledName> = variables.iter().map(|name| SpelledName::new(name.as_ref())).collect();
     (!variables.is_empty()).then(|| Specification { kind, read_once, approximation, region, variables }.to_string())
 }
@@ -38,7 +38,7 @@ impl Display for ComputationKind {
 impl Display for RegionConstant {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         let interval = self.interval();
-        let shape = interval.shape();
+        let shape = interval.kind();
         f.write_str(match shape {
             IntervalKind::Pointed => "pointed(",
             IntervalKind::Backward => "backward(",
@@ -51,13 +51,13 @@ impl Display for RegionConstant {
         if let Some(Direction::Along(dimension)) = interval.direction() {
             write!(f, "along={dimension}, ")?;
         }
-        match (self.index_name(), interval.fixed()) {
+        match (self.index_name(), interval.fixed_index()) {
             (Some(name), _) => write!(f, "at={}, ", name.text)?,
             (None, Some(DecodedIndex::Fixed(value))) => write!(f, "at={value}, ")?,
             _ => {}
         }
         if shape == IntervalKind::Shifted {
-            write!(f, "by={}, ", interval.amount())?;
+            write!(f, "by={}, ", interval.shift())?;
         }
         if interval.depth() > 0 {
             write!(f, "depth={}, ", interval.depth())?;
@@ -77,9 +77,9 @@ impl Display for Region {
         match self {
             Region::Constant(constant) => constant.fmt(f),
             Region::Variable(name) => f.write_str(&name.text),
-            Region::Sum(operands) => operation(f, operands, " + ", |operand| matches!(operand, Region::Sum(_))),
+            Region::Sum(operands) => write_operation(f, operands, " + ", |operand| matches!(operand, Region::Sum(_))),
             Region::Product(operands) => {
-                operation(f, operands, "*", |operand| matches!(operand, Region::Sum(_) | Region::Product(_)))
+                write_operation(f, operands, "*", |operand| matches!(operand, Region::Sum(_) | Region::Product(_)))
             }
         }
     }
@@ -87,7 +87,12 @@ impl Display for Region {
 
 /// Prints operands with an operator between them. An operand is parenthesised if the text would otherwise parse to a
 /// different tree.
-fn operation(f: &mut Formatter<'_>, operands: &[Region], operator: &str, in_brackets: fn(&Region) -> bool) -> Result {
+fn write_operation(
+    f: &mut Formatter<'_>,
+    operands: &[Region],
+    operator: &str,
+    in_brackets: fn(&Region) -> bool,
+) -> Result {
     for (position, operand) in operands.iter().enumerate() {
         if position > 0 {
             f.write_str(operator)?;
@@ -139,12 +144,12 @@ impl Display for SpecificationLine {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use camfort_math::region::{Component, Inferred, RegionLanguage, Scheme, infer_regions};
+    use camfort_math::region::{Component, InferredRegions, RegionLanguage, Scheme, infer_regions};
 
-    fn exact(offsets: &[[i64; 2]]) -> Unf<Interval> {
+    fn exact(offsets: &[[i64; 2]]) -> UnionNormalForm<Interval> {
         let reads: Vec<_> = offsets.iter().map(|point| Scheme::new(point.map(Component::Within).to_vec())).collect();
         match infer_regions(&reads, RegionLanguage::Paper) {
-            Inferred::Exact(union) => union,
+            InferredRegions::Exact(union) => union,
             unexpected => panic!("{unexpected:?}"),
         }
     }
@@ -178,7 +183,7 @@ mod tests {
             specification_text(ComputationKind::Access, false, Approximation::AtMost, &corner, &|_, _| None, no_names),
             None
         );
-        let everything = Unf::every(2);
+        let everything = UnionNormalForm::unconstrained(2);
         assert_eq!(
             specification_text(ComputationKind::Access, false, Approximation::Exact, &everything, &|_, _| None, &["a"]),
             None
@@ -188,7 +193,7 @@ mod tests {
                 ComputationKind::Access,
                 false,
                 Approximation::Exact,
-                &Unf::empty(2),
+                &UnionNormalForm::empty(2),
                 &|_, _| None,
                 &["a"]
             ),

@@ -2,7 +2,7 @@
 
 use std::cmp::Ordering;
 
-use camfort_math::region::{Component, DecodedIndex, Direction, Interval, IntervalScheme, Unf, split};
+use camfort_math::region::{Component, DecodedIndex, Direction, Interval, IntervalScheme, UnionNormalForm, split};
 
 /// Whether a specification describes a stencil or an access.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -64,9 +64,9 @@ pub struct RegionConstant {
 
 impl RegionConstant {
     /// Creates the region constant for an interval in a dimension counted from 1. Returns `None` if the dimension is 0
-    /// or no constant denotes the interval. For a fixed index that is a named constant, use `named` instead.
+    /// or no constant denotes the interval. For a fixed index that is a named constant, use `for_named_index` instead.
     pub fn new(interval: Interval, dimension: usize, dimension_offset: usize) -> Option<Self> {
-        let has_text = interval.is_printable() && !matches!(interval.fixed(), Some(DecodedIndex::Named(_)));
+        let has_text = interval.is_printable() && !matches!(interval.fixed_index(), Some(DecodedIndex::Named(_)));
         (has_text && dimension > 0).then_some(RegionConstant {
             interval,
             dimension,
@@ -76,7 +76,7 @@ impl RegionConstant {
     }
 
     /// Creates a `fixed` constant whose index is a [`shifted_name`]. Returns `None` if the dimension is invalid.
-    pub fn named(name: SpelledName, dimension: usize, dimension_offset: usize) -> Option<Self> {
+    pub fn for_named_index(name: SpelledName, dimension: usize, dimension_offset: usize) -> Option<Self> {
         let interval = Interval::from_index(DecodedIndex::named(&name.text));
         (dimension > 0).then_some(RegionConstant { interval, dimension, index_name: Some(name), dimension_offset })
     }
@@ -88,7 +88,7 @@ impl RegionConstant {
 
     /// Returns the same region constant relative to another loop variable, or `None` if that direction is invalid.
     pub fn along(&self, direction: Direction) -> Option<Self> {
-        Some(RegionConstant { interval: self.interval.along(direction)?, ..self.clone() })
+        Some(RegionConstant { interval: self.interval.with_direction(direction)?, ..self.clone() })
     }
 
     /// Returns the interval that the region constant denotes in its dimension. If the fixed index is a named Fortran
@@ -172,9 +172,9 @@ pub type IndexNames<'n> = &'n dyn Fn(usize, i64) -> Option<String>;
 /// Converts a union to the region expression that denotes it: a sum of products in printing order (paper, section 6.3).
 /// Returns `None` if the union is empty or all of Z^N, which no expression denotes, or if `names` lacks the name of a
 /// constant.
-pub fn convert(union: &Unf<Interval>, names: IndexNames<'_>) -> Option<Region> {
+pub fn union_to_region(union: &UnionNormalForm<Interval>, names: IndexNames<'_>) -> Option<Region> {
     let mut terms: Vec<IntervalScheme> = union.schemes().iter().flat_map(split).collect();
-    terms.sort_by(|left, right| order(left, right, names));
+    terms.sort_by(|left, right| compare_products(left, right, names));
     let terms = terms.iter().map(|term| convert_product(term, names));
     flatten(terms.collect::<Option<Vec<_>>>()?, Region::Sum)
 }
@@ -182,7 +182,7 @@ pub fn convert(union: &Unf<Interval>, names: IndexNames<'_>) -> Option<Region> {
 fn convert_product(product: &IntervalScheme, names: IndexNames<'_>) -> Option<Region> {
     let factor = |(dimension, component): (usize, &Component<Interval>)| match component {
         Component::Within(interval) => Some(convert_interval(interval, dimension + 1, names).map(Region::Constant)),
-        Component::Every => None,
+        Component::Unconstrained => None,
     };
     let factors = product.components.iter().enumerate().filter_map(factor).collect::<Option<Vec<_>>>()?;
     flatten(factors, Region::Product)
@@ -190,26 +190,26 @@ fn convert_product(product: &IntervalScheme, names: IndexNames<'_>) -> Option<Re
 
 fn convert_interval(interval: &Interval, dimension: usize, names: IndexNames<'_>) -> Option<RegionConstant> {
     match index_name(interval, dimension, names) {
-        Some(name) => RegionConstant::named(SpelledName::new(name), dimension, 0),
+        Some(name) => RegionConstant::for_named_index(SpelledName::new(name), dimension, 0),
         None => RegionConstant::new(*interval, dimension, 0),
     }
 }
 
 /// Returns the name of the Fortran constant that is an interval's fixed index, if there is one.
 fn index_name(interval: &Interval, dimension: usize, names: IndexNames<'_>) -> Option<String> {
-    interval.fixed().and_then(DecodedIndex::code).and_then(|code| names(dimension, code))
+    interval.fixed_index().and_then(DecodedIndex::encode).and_then(|code| names(dimension, code))
 }
 
 /// Compares two products of a region in printing order. Products are ordered by their intervals, except that named
 /// constants are sorted by name, after the other fixed indices.
-fn order(left: &IntervalScheme, right: &IntervalScheme, names: IndexNames<'_>) -> Ordering {
+fn compare_products(left: &IntervalScheme, right: &IntervalScheme, names: IndexNames<'_>) -> Ordering {
     let name = |component: &Component<Interval>, dimension: usize| match component {
         Component::Within(interval) => index_name(interval, dimension + 1, names).map(|name| name.to_ascii_lowercase()),
-        Component::Every => None,
+        Component::Unconstrained => None,
     };
     let is_value = |component: &Component<Interval>| match component {
-        Component::Within(interval) => matches!(interval.fixed(), Some(DecodedIndex::Fixed(_))),
-        Component::Every => false,
+        Component::Within(interval) => matches!(interval.fixed_index(), Some(DecodedIndex::Fixed(_))),
+        Component::Unconstrained => false,
     };
     let pairs = left.components.iter().zip(&right.components).enumerate();
     let orders = pairs.map(|(dimension, (left, right))| match (name(left, dimension), name(right, dimension)) {

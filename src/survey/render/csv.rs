@@ -1,14 +1,14 @@
 //! Prints survey results as CSV. Each number has its own line, so any number can be selected by filtering lines.
 
 use super::full::percent;
-use super::outline::parts;
+use super::outline::report_sections;
 use crate::Study;
 
 /// Renders survey results as CSV, with a heading line.
 pub fn render(study: &Study) -> String {
     let mut text = line(&["package", "table", "row", "count", "whole", "percent"]);
-    for (name, part) in parts(study) {
-        for (size, count) in part.sizes.named().into_iter().chain([("assignments", part.assignments)]) {
+    for (name, part) in report_sections(study) {
+        for (size, count) in part.sizes.named_counts().into_iter().chain([("assignments", part.assignments)]) {
             text += &line(&[name, "sizes", size, &count.to_string(), "", ""]);
         }
         let mut add_row = |table, row: &str, count: u64, total: u64| {

@@ -2,10 +2,10 @@
 
 use std::fmt::Write;
 
-use camfort_diagnostics::counts::grouped;
+use camfort_diagnostics::counts::with_thousands_separators;
 
-use super::outline::{LevelOfDetail, TOTAL, parts};
-use super::tables::{SHAPES, StudyTables, Table, percentage};
+use super::outline::{LevelOfDetail, TOTAL, report_sections};
+use super::tables::{SHAPES_TABLE, StudyTables, Table, percentage};
 use crate::Study;
 
 /// The number of most frequent stencils that a summary lists.
@@ -13,14 +13,14 @@ const SHAPES_IN_SUMMARY: usize = 5;
 
 /// Renders survey results as text, either in full or as a summary.
 pub fn render(study: &Study, extent: LevelOfDetail) -> String {
-    let parts = parts(study);
+    let parts = report_sections(study);
     if extent == LevelOfDetail::Summary {
         return parts.iter().map(|(name, tables)| summary(name, tables)).collect::<Vec<_>>().join("\n");
     }
-    let mut text = sizes(&parts) + "\n" + &hypotheses(&parts);
+    let mut text = sizes_text(&parts) + "\n" + &hypotheses_text(&parts);
     for (name, part) in &parts {
         let is_total = *name == TOTAL || parts.len() == 1;
-        if extent != LevelOfDetail::Each && !is_total {
+        if extent != LevelOfDetail::PerPackage && !is_total {
             continue;
         }
         if parts.len() > 1 {
@@ -37,20 +37,20 @@ pub fn render(study: &Study, extent: LevelOfDetail) -> String {
 /// Formats a short summary of one package, or of all packages together.
 fn summary(name: &str, tables: &StudyTables) -> String {
     let share_text = |count| format!("{} %", percent(count, tables.computations));
-    let mut text = format!("{name}: {} can be specified\n", share_text(tables.specified()));
+    let mut text = format!("{name}: {} can be specified\n", share_text(tables.specified_count()));
     let sizes = &tables.sizes;
     let _ = writeln!(
         text,
         "  {} files ({} fully parsed), {} physical lines, {} array computations",
-        grouped(sizes.files),
-        grouped(sizes.understood_files),
-        grouped(sizes.physical_lines),
-        grouped(tables.computations)
+        with_thousands_separators(sizes.files),
+        with_thousands_separators(sizes.understood_files),
+        with_thousands_separators(sizes.physical_lines),
+        with_thousands_separators(tables.computations)
     );
     let hypotheses =
         tables.hypotheses.iter().map(|hypothesis| format!("H{} {}", hypothesis.number, share_text(hypothesis.count)));
     let _ = writeln!(text, "  {}", hypotheses.collect::<Vec<_>>().join(", "));
-    let shapes = tables.tables.iter().filter(|table| table.id == SHAPES).flat_map(|table| &table.rows);
+    let shapes = tables.tables.iter().filter(|table| table.id == SHAPES_TABLE).flat_map(|table| &table.rows);
     for row in shapes.filter(|row| row.count > 0 && !row.is_rest && row.phrase.is_empty()).take(SHAPES_IN_SUMMARY) {
         let _ = writeln!(text, "  {:>8}  {}", share_text(row.count), row.keys.join(" "));
     }
@@ -58,17 +58,18 @@ fn summary(name: &str, tables: &StudyTables) -> String {
 }
 
 /// Formats the table of file, line and statement counts (the paper's Table 1).
-fn sizes(parts: &[(&str, StudyTables)]) -> String {
+fn sizes_text(parts: &[(&str, StudyTables)]) -> String {
     let mut grid =
         TextGrid::new(&["Package", "files", "understood", "physical lines", "understood", "raw lines", "understood"]);
     for (name, part) in parts {
-        let numbers = part.sizes.named().into_iter().take(6).map(|(_, number)| grouped(number));
+        let numbers =
+            part.sizes.named_counts().into_iter().take(6).map(|(_, number)| with_thousands_separators(number));
         grid.rows.push([(*name).to_owned()].into_iter().chain(numbers).collect());
     }
     format!("Size of the input (the 'understood' columns count only files that were fully parsed)\n\n{}", grid.text(1))
 }
 
-fn hypotheses(parts: &[(&str, StudyTables)]) -> String {
+fn hypotheses_text(parts: &[(&str, StudyTables)]) -> String {
     let mut text = "Hypotheses (number and percentage of array computations)\n\n".to_owned();
     let mut grid = TextGrid::new(&["Package", "computations"]);
     for hypothesis in parts.iter().take(1).flat_map(|(_, part)| &part.hypotheses) {
@@ -77,9 +78,9 @@ fn hypotheses(parts: &[(&str, StudyTables)]) -> String {
     }
     text.push('\n');
     for (name, part) in parts {
-        let mut cells = vec![(*name).to_owned(), grouped(part.computations)];
+        let mut cells = vec![(*name).to_owned(), with_thousands_separators(part.computations)];
         for hypothesis in &part.hypotheses {
-            cells.extend([grouped(hypothesis.count), percent(hypothesis.count, part.computations)]);
+            cells.extend([with_thousands_separators(hypothesis.count), percent(hypothesis.count, part.computations)]);
         }
         grid.rows.push(cells);
     }
@@ -93,7 +94,7 @@ fn table_text(table: &Table) -> String {
     last[0] = "total".to_owned();
     let rows = table.rows.iter().map(|row| (row.keys.clone(), row.count, row.phrase));
     for (mut cells, count, phrase) in rows.chain([(last, table.total, "")]) {
-        cells.extend([grouped(count), percent(count, table.total), phrase.to_owned()]);
+        cells.extend([with_thousands_separators(count), percent(count, table.total), phrase.to_owned()]);
         grid.rows.push(cells);
     }
     format!("{}\n\n{}", table.title, grid.text(table.columns.len()))
@@ -142,8 +143,8 @@ mod tests {
 
     #[test]
     fn thousands_are_separated() {
-        assert_eq!(grouped(0), "0");
-        assert_eq!(grouped(999), "999");
-        assert_eq!(grouped(1_234_567), "1,234,567");
+        assert_eq!(with_thousands_separators(0), "0");
+        assert_eq!(with_thousands_separators(999), "999");
+        assert_eq!(with_thousands_separators(1_234_567), "1,234,567");
     }
 }

@@ -7,49 +7,49 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use camfort_diagnostics::counts::grouped;
+use camfort_diagnostics::counts::with_thousands_separators;
 use camfort_diagnostics::picture::Picture;
 use minijinja::value::Serde;
 use minijinja::{Environment, Value, context};
 use serde_json::json;
 
 use super::full::percent;
-use super::outline::{Heading, TOTAL, parts};
+use super::outline::{Heading, TOTAL, report_sections};
 use super::picture::picture;
-use super::tables::{Hypothesis, REST_OF_SHAPES, SHAPES, StudyTables, Table, TableRow};
+use super::tables::{Hypothesis, RARE_SHAPES_LABEL, SHAPES_TABLE, StudyTables, Table, TableRow};
 use crate::Study;
 use crate::places::FirstOccurrences;
 
 /// The HTML template of the report.
 const PAGE: &str = include_str!("page.html");
 /// The maximum number of package names in the title.
-const NAMES_IN_TITLE: usize = 3;
+const MAX_NAMES_IN_TITLE: usize = 3;
 
 /// Renders the page. `occurrences` is `None` if no sample locations were collected.
 pub fn render(study: &Study, heading: &Heading, occurrences: Option<&FirstOccurrences>) -> String {
-    let parts = parts(study);
+    let parts = report_sections(study);
     let is_total = |name: &str| parts.len() == 1 || name == TOTAL;
     let mut page = Page::default();
-    let packages: Vec<Value> = parts.iter().map(|(name, tables)| package(name, tables)).collect();
+    let packages: Vec<Value> = parts.iter().map(|(name, tables)| package_view(name, tables)).collect();
     let mut views: Vec<Value> = Vec::new();
     let total_views =
-        parts.iter().filter(|(name, _)| is_total(name)).map(|(name, tables)| page.part(name, tables, true));
+        parts.iter().filter(|(name, _)| is_total(name)).map(|(name, tables)| page.section_view(name, tables, true));
     views.extend(total_views.collect::<Vec<_>>());
     if study.packages.len() > 1 {
-        views.push(page.part("each package alike", &StudyTables::new(&study.mean()), false));
+        views.push(page.section_view("each package alike", &StudyTables::new(&study.mean()), false));
     }
     let package_parts = parts.iter().filter(|(name, _)| !is_total(name));
-    let package_views: Vec<Value> = package_parts.map(|(name, tables)| page.part(name, tables, true)).collect();
+    let package_views: Vec<Value> = package_parts.map(|(name, tables)| page.section_view(name, tables, true)).collect();
     let samples_json =
-        occurrences.map(|occurrences| page.places(occurrences, &parts).to_string().replace('<', "\\u003c"));
+        occurrences.map(|occurrences| page.script_data(occurrences, &parts).to_string().replace('<', "\\u003c"));
     let mut environment = Environment::new();
-    environment.add_filter("grouped", grouped);
+    environment.add_filter("grouped", with_thousands_separators);
     environment.add_function("percent", percent);
     environment.add_template("page.html", PAGE).expect("the template is well formed");
     let template = environment.get_template("page.html").expect("it was just added");
     let total = StudyTables::new(&study.total());
     let rendered = template.render(context! {
-        names => names(study),
+        names => title_names(study),
         heading => Serde(heading),
         total => Serde(&total),
         package_count => study.packages.len(),
@@ -64,22 +64,22 @@ pub fn render(study: &Study, heading: &Heading, occurrences: Option<&FirstOccurr
 }
 
 /// Returns the package names for the page title, or a phrase such as `5 packages` if there are too many.
-fn names(study: &Study) -> String {
+fn title_names(study: &Study) -> String {
     let names: Vec<&str> = study.packages.keys().map(String::as_str).collect();
     match names.len() {
-        0..=NAMES_IN_TITLE => names.join(", "),
+        0..=MAX_NAMES_IN_TITLE => names.join(", "),
         count => format!("{count} packages"),
     }
 }
 
 /// Returns the template data for the row of one package, or of the total, in the tables that compare packages.
-fn package(name: &str, tables: &StudyTables) -> Value {
+fn package_view(name: &str, tables: &StudyTables) -> Value {
     context! {
         name => name,
         is_sum => name == TOTAL,
-        sizes => tables.sizes.named().into_iter().take(6).map(|(_, number)| number).collect::<Vec<_>>(),
+        sizes => tables.sizes.named_counts().into_iter().take(6).map(|(_, number)| number).collect::<Vec<_>>(),
         computations => tables.computations,
-        specified => tables.specified(),
+        specified => tables.specified_count(),
         hypotheses => Serde(&tables.hypotheses),
     }
 }
@@ -89,19 +89,19 @@ fn package(name: &str, tables: &StudyTables) -> Value {
 #[derive(Default)]
 struct Page {
     /// The number of each table row, keyed by the table's id and the row's key cells.
-    rows: BTreeMap<(&'static str, Vec<String>), usize>,
+    row_numbers: BTreeMap<(&'static str, Vec<String>), usize>,
     /// The names of the table rows, indexed by row number.
-    names: Vec<String>,
+    row_names: Vec<String>,
     /// The number of each stencil picture drawn so far, keyed by the stencil's list of offsets.
-    drawn: BTreeMap<String, usize>,
+    picture_numbers: BTreeMap<String, usize>,
     pictures: Vec<Value>,
 }
 
 impl Page {
     /// Returns the template data for one section of the report: a package, the total of all packages, or their mean.
     /// `is_counted` is false for the mean, whose values are fractions and not numbers of computations.
-    fn part(&mut self, name: &str, tables: &StudyTables, is_counted: bool) -> Value {
-        let shapes = tables.tables.iter().filter(|table| table.id == SHAPES);
+    fn section_view(&mut self, name: &str, tables: &StudyTables, is_counted: bool) -> Value {
+        let shapes = tables.tables.iter().filter(|table| table.id == SHAPES_TABLE);
         let shapes: Vec<Value> = shapes.flat_map(|table| self.gallery(table)).collect();
         let (empty, full): (Vec<&Table>, Vec<&Table>) = tables.tables.iter().partition(|table| table.total == 0);
         context! {
@@ -109,19 +109,19 @@ impl Page {
             is_counted => is_counted,
             is_sum => name == TOTAL,
             computations => tables.computations,
-            specified => tables.specified(),
+            specified => tables.specified_count(),
             hypotheses => tables.hypotheses.iter().map(|hypothesis| self.hypothesis_view(hypothesis)).collect::<Vec<_>>(),
             shapes => shapes,
-            tables => full.into_iter().map(|table| self.table(name, table)).collect::<Vec<_>>(),
+            tables => full.into_iter().map(|table| self.table_view(name, table)).collect::<Vec<_>>(),
             empty => empty.into_iter().map(|table| table.title).collect::<Vec<_>>(),
         }
     }
 
     /// Returns the template data for a table: its rows with a non-zero count, and the labels of the other rows.
-    fn table(&mut self, part: &str, table: &Table) -> Value {
+    fn table_view(&mut self, part: &str, table: &Table) -> Value {
         let (empty, full): (Vec<&TableRow>, Vec<&TableRow>) = table.rows.iter().partition(|row| row.count == 0);
         let row = |row: &TableRow| {
-            let number = self.number(table.id, part, row);
+            let number = self.row_number(table.id, part, row);
             context! { label => label(&row.keys), phrase => row.phrase, count => row.count, number => number }
         };
         context! {
@@ -140,11 +140,11 @@ impl Page {
         for row in table.rows.iter().filter(|row| row.count > 0) {
             let shape = &row.keys[0];
             let Some(Picture { width, height, drawing }) = picture(shape) else { continue };
-            let number = *self.drawn.entry(shape.clone()).or_insert_with(|| {
+            let number = *self.picture_numbers.entry(shape.clone()).or_insert_with(|| {
                 self.pictures.push(Value::from_safe_string(drawing));
                 self.pictures.len() - 1
             });
-            let row_number = self.row(table.id, vec![shape.clone()]);
+            let row_number = self.intern_row(table.id, vec![shape.clone()]);
             shapes.push(context! {
                 shape => shape, picture => number, width => width, height => height, count => row.count,
                 total => table.total, number => row_number,
@@ -155,24 +155,24 @@ impl Page {
 
     /// Returns the number that identifies a table row on the page. The row that combines the rare stencils gets a
     /// separate number for each package and for the total.
-    fn number(&mut self, table: &'static str, part: &str, row: &TableRow) -> usize {
+    fn row_number(&mut self, table: &'static str, part: &str, row: &TableRow) -> usize {
         match row.is_rest {
-            true => self.row(table, vec![format!("{REST_OF_SHAPES} ({part})")]),
-            false => self.row(table, row.keys.clone()),
+            true => self.intern_row(table, vec![format!("{RARE_SHAPES_LABEL} ({part})")]),
+            false => self.intern_row(table, row.keys.clone()),
         }
     }
 
-    fn row(&mut self, table: &'static str, keys: Vec<String>) -> usize {
+    fn intern_row(&mut self, table: &'static str, keys: Vec<String>) -> usize {
         let name = format!("{table}: {}", label(&keys));
-        *self.rows.entry((table, keys)).or_insert_with(|| {
-            self.names.push(name);
-            self.names.len() - 1
+        *self.row_numbers.entry((table, keys)).or_insert_with(|| {
+            self.row_names.push(name);
+            self.row_names.len() - 1
         })
     }
 
     /// Returns the data for the page's script: the names of rows, the files with their packages, and the sample
     /// locations. A location has a file number, a line, an array and its row numbers.
-    fn places(&mut self, occurrences: &FirstOccurrences, parts: &[(&str, StudyTables)]) -> serde_json::Value {
+    fn script_data(&mut self, occurrences: &FirstOccurrences, parts: &[(&str, StudyTables)]) -> serde_json::Value {
         let frequent: BTreeMap<&str, BTreeSet<&String>> =
             parts.iter().map(|(name, tables)| (*name, frequent_shapes(tables))).collect();
         let mut files: Vec<[&str; 2]> = Vec::new();
@@ -185,39 +185,39 @@ impl Page {
             let tables = StudyTables::new(&occurrence.counts());
             let mut rows = BTreeSet::new();
             for hypothesis in tables.hypotheses.iter().filter(|hypothesis| hypothesis.count > 0) {
-                rows.insert(self.hypothesis(hypothesis.number));
+                rows.insert(self.hypothesis_row(hypothesis.number));
             }
             for table in &tables.tables {
                 for row in table.rows.iter().filter(|row| row.count > 0) {
-                    rows.insert(self.row(table.id, row.keys.clone()));
+                    rows.insert(self.intern_row(table.id, row.keys.clone()));
                 }
             }
             if let Some(shape) = &occurrence.array().shape {
                 for part in [occurrence.file.package.as_str(), TOTAL] {
                     let is_rare = frequent.get(part).is_some_and(|frequent| !frequent.contains(shape));
                     if is_rare {
-                        rows.insert(self.row(SHAPES, vec![format!("{REST_OF_SHAPES} ({part})")]));
+                        rows.insert(self.intern_row(SHAPES_TABLE, vec![format!("{RARE_SHAPES_LABEL} ({part})")]));
                     }
                 }
             }
             samples.push(json!([files.len() - 1, occurrence.assignment.line, occurrence.array().array, rows]));
         }
-        json!({ "rows": self.names, "files": files, "places": samples })
+        json!({ "rows": self.row_names, "files": files, "places": samples })
     }
 
     fn hypothesis_view(&mut self, hypothesis: &Hypothesis) -> Value {
-        let (number, row) = (hypothesis.number, self.hypothesis(hypothesis.number));
+        let (number, row) = (hypothesis.number, self.hypothesis_row(hypothesis.number));
         context! { number => number, statement => hypothesis.statement, count => hypothesis.count, row => row }
     }
 
-    fn hypothesis(&mut self, number: u8) -> usize {
-        self.row("hypotheses", vec![format!("H{number}")])
+    fn hypothesis_row(&mut self, number: u8) -> usize {
+        self.intern_row("hypotheses", vec![format!("H{number}")])
     }
 }
 
 /// Returns the stencil shapes that are frequent enough to have their own table row.
 fn frequent_shapes(tables: &StudyTables) -> BTreeSet<&String> {
-    let rows = tables.tables.iter().filter(|table| table.id == SHAPES).flat_map(|table| &table.rows);
+    let rows = tables.tables.iter().filter(|table| table.id == SHAPES_TABLE).flat_map(|table| &table.rows);
     rows.filter(|row| !row.is_rest).map(|row| &row.keys[0]).collect()
 }
 

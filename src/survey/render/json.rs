@@ -43,10 +43,10 @@ pub fn render(study: &Study) -> String {
 #[cfg(all(test, feature = "schema"))]
 mod tests {
     use super::*;
-    use camfort_diagnostics::documented::{assert_made_from, schema_of};
+    use camfort_diagnostics::documented::{assert_up_to_date, schema_of};
 
     #[test]
     fn the_documented_schema_is_that_of_the_records() {
-        assert_made_from("schemas/survey.schema.json", &schema_of::<StudyDocument<'static>>());
+        assert_up_to_date("schemas/survey.schema.json", &schema_of::<StudyDocument<'static>>());
     }
 }

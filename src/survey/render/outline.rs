@@ -14,9 +14,9 @@ pub enum LevelOfDetail {
     /// Only the most important numbers.
     Summary,
     /// The tables for all packages together.
-    Whole,
+    Total,
     /// The tables for all packages together, and for each package.
-    Each,
+    PerPackage,
 }
 
 /// The date and the command line of a survey, for the heading of its report.
@@ -30,7 +30,7 @@ pub struct Heading {
 
 /// Returns the name and tables of each package. Unless there is exactly one package, the tables for all packages
 /// together are appended.
-pub(super) fn parts(study: &Study) -> Vec<(&str, StudyTables)> {
+pub(super) fn report_sections(study: &Study) -> Vec<(&str, StudyTables)> {
     let mut parts: Vec<(&str, StudyTables)> =
         study.packages.iter().map(|(name, counts)| (name.as_str(), StudyTables::new(counts))).collect();
     if parts.len() != 1 {

@@ -2,12 +2,12 @@
 
 use camfort_diagnostics::picture::{Picture, StencilGrid};
 
-use crate::points;
+use crate::parse_offsets;
 
 /// Draws a stencil from its list of offsets, such as `(-1,0) (0,0) (1,0)`. Returns `None` if the stencil has too many
 /// dimensions or points.
 pub(super) fn picture(shape: &str) -> Option<Picture> {
-    let points = points(shape)?;
+    let points = parse_offsets(shape)?;
     let rank = points.first()?.len();
     if points.iter().any(|point| point.len() != rank) {
         return None;
@@ -28,7 +28,7 @@ pub(super) fn picture(shape: &str) -> Option<Picture> {
     }
     let projected = points.iter().map(|point| dimensions.iter().map(|&dimension| point[dimension]).collect()).collect();
     Some(
-        StencilGrid { points: projected, axes: dimensions.into_iter().map(axis_name).collect(), marked: None }
+        StencilGrid { points: projected, axes: dimensions.into_iter().map(axis_name).collect(), marked_offset: None }
             .picture(),
     )
 }

@@ -43,7 +43,7 @@ const COLUMNS: [Column; 27] = [
     ("relation", |row| Some(row.array.category.relation?.name().to_owned())),
     ("relativised", |row| Some(row.array.category.relativised.to_string())),
     ("dimensions", |row| Some(row.array.dimensionality.to_string())),
-    ("references", |row| Some(row.array.subscripts.to_string())),
+    ("references", |row| Some(row.array.reference_count.to_string())),
     ("shape", |row| row.array.shape.clone()),
     ("outcome", |row| Some(row.array.outcome.name().to_owned())),
     ("bound", |row| Some(row.specification()?.bound.name().to_owned())),

@@ -11,12 +11,12 @@ use crate::{
 };
 
 /// The id of the table that counts computations by the kind of specification inferred.
-const OUTCOMES: &str = "outcomes";
-const SPECIFIED: &str = "specified";
+const OUTCOMES_TABLE: &str = "outcomes";
+const SPECIFIED_KEY: &str = "specified";
 /// The id of the table of stencil shapes.
-pub const SHAPES: &str = "shapes";
+pub const SHAPES_TABLE: &str = "shapes";
 /// The label of the table row that combines the rare stencils. The label is printed after the number of such stencils.
-pub const REST_OF_SHAPES: &str = "other shapes";
+pub const RARE_SHAPES_LABEL: &str = "other shapes";
 /// The number of most frequent stencils that get their own table row.
 pub const FREQUENT_SHAPES: usize = 20;
 /// The number of references in the last row of the table of references per array. That row also counts all larger
@@ -146,7 +146,7 @@ pub fn percentage(count: u64, total: u64) -> f64 {
 }
 
 /// Returns the percentage rounded to two decimals, for machine-readable output.
-fn rounded(count: u64, total: u64) -> f64 {
+fn rounded_percentage(count: u64, total: u64) -> f64 {
     (percentage(count, total) * 100.0).round() / 100.0
 }
 
@@ -157,13 +157,13 @@ impl StudyTables {
         let hypotheses = (1..).zip(HYPOTHESES).map(|(number, (statement, predicate))| {
             let count =
                 counts.categories.iter().filter(|(category, _)| predicate(category)).map(|(_, count)| count).sum();
-            Hypothesis { number, statement, count, percent: rounded(count, computations) }
+            Hypothesis { number, statement, count, percent: rounded_percentage(count, computations) }
         });
-        let mut tables = of_categories(&counts.categories);
-        tables.extend(of_numbers(counts));
-        tables.push(shapes(counts));
-        tables.push(outcomes(counts));
-        tables.extend(of_specifications(counts));
+        let mut tables = category_tables(&counts.categories);
+        tables.extend(numeric_tables(counts));
+        tables.push(shape_table(counts));
+        tables.push(outcome_table(counts));
+        tables.extend(specification_tables(counts));
         StudyTables {
             sizes: counts.sizes,
             assignments: counts.assignments,
@@ -174,9 +174,9 @@ impl StudyTables {
     }
 
     /// Returns the number of computations that have a specification.
-    pub fn specified(&self) -> u64 {
-        let rows = self.tables.iter().filter(|table| table.id == OUTCOMES).flat_map(|table| &table.rows);
-        rows.filter(|row| row.keys[0] == SPECIFIED).map(|row| row.count).sum()
+    pub fn specified_count(&self) -> u64 {
+        let rows = self.tables.iter().filter(|table| table.id == OUTCOMES_TABLE).flat_map(|table| &table.rows);
+        rows.filter(|row| row.keys[0] == SPECIFIED_KEY).map(|row| row.count).sum()
     }
 }
 
@@ -188,7 +188,7 @@ fn table(
     mut rows: Vec<TableRow>,
 ) -> Table {
     let total = rows.iter().map(|row| row.count).sum();
-    rows.iter_mut().for_each(|row| row.percent = rounded(row.count, total));
+    rows.iter_mut().for_each(|row| row.percent = rounded_percentage(row.count, total));
     Table { id, title, whole: total_kind, columns: columns.to_vec(), total, rows }
 }
 
@@ -217,14 +217,14 @@ fn rows<T, const N: usize>(
 
 /// Builds one table row for each value that `number` returns for the histogram's items. All values from `maximum` upward
 /// share one row.
-fn numbers<T>(histogram: &Histogram<T>, maximum: u32, number: impl Fn(&T) -> u32) -> Vec<TableRow> {
+fn numeric_rows<T>(histogram: &Histogram<T>, maximum: u32, number: impl Fn(&T) -> u32) -> Vec<TableRow> {
     let counts = grouped(histogram, |item| number(item).min(maximum));
     let label = |number: u32| if number == maximum { format!("{number} or more") } else { number.to_string() };
     counts.into_iter().map(|(number, count)| TableRow::new(&[&label(number)], "", count)).collect()
 }
 
 /// Sorts table rows by descending count. Rows with equal counts stay in order.
-fn by_count(mut rows: Vec<TableRow>) -> Vec<TableRow> {
+fn sorted_by_count(mut rows: Vec<TableRow>) -> Vec<TableRow> {
     rows.sort_by_key(|row| std::cmp::Reverse(row.count));
     rows
 }
@@ -260,7 +260,7 @@ fn agreement(category: &Category) -> &'static str {
 }
 
 /// Returns the tables that count array computations by their classes, such as the contiguity of their reads.
-fn of_categories(categories: &Histogram<Category>) -> Vec<Table> {
+fn category_tables(categories: &Histogram<Category>) -> Vec<Table> {
     let computations = |id, title, columns, rows| table(id, title, TableTotal::Computations, columns, rows);
     let left = LeftClass::ALL.iter().map(|class| ([class.name()], class.phrase()));
     let right = RightClass::ALL.iter().map(|class| ([class.name()], class.phrase()));
@@ -328,7 +328,7 @@ fn of_categories(categories: &Histogram<Category>) -> Vec<Table> {
             "sides",
             "Left and right sides (hypothesis 4)",
             &["left side", "right side", "induction variables"],
-            by_count(sides),
+            sorted_by_count(sides),
         ),
         computations(
             "relations",
@@ -346,10 +346,10 @@ fn of_categories(categories: &Histogram<Category>) -> Vec<Table> {
 }
 
 /// Returns the tables whose rows are numeric values, such as the rank of the array.
-fn of_numbers(counts: &Counts) -> [Table; 4] {
+fn numeric_tables(counts: &Counts) -> [Table; 4] {
     use TableTotal::{Assignments, Computations};
     let number_table = |id, title, total_kind, column, histogram: &Histogram<u32>, maximum| {
-        table(id, title, total_kind, &[column], numbers(histogram, maximum, |&number| number))
+        table(id, title, total_kind, &[column], numeric_rows(histogram, maximum, |&number| number))
     };
     let (flow_title, flow_column) = ("Other assignments whose values an assignment uses", "assignments before it");
     [
@@ -381,31 +381,31 @@ fn of_numbers(counts: &Counts) -> [Table; 4] {
     ]
 }
 
-fn shapes(counts: &Counts) -> Table {
+fn shape_table(counts: &Counts) -> Table {
     let shape_rows = counts.shapes.iter().map(|(shape, &count)| TableRow::new(&[shape], "", count)).collect();
-    let mut rows = by_count(shape_rows);
+    let mut rows = sorted_by_count(shape_rows);
     let rarer = rows.split_off(FREQUENT_SHAPES.min(rows.len()));
     let rare: u64 = rarer.iter().map(|row| row.count).sum();
-    let rest = TableRow::new(&[&format!("{} {REST_OF_SHAPES}", rarer.len())], "", rare);
+    let rest = TableRow::new(&[&format!("{} {RARE_SHAPES_LABEL}", rarer.len())], "", rare);
     rows.push(TableRow { is_rest: true, ..rest });
     let phrase = "no neighbourhood pattern, or inconsistent reads";
     rows.push(TableRow::new(&["no shape"], phrase, counts.computations() - counts.shapes.values().sum::<u64>()));
     let title = "Most frequent shapes (offsets that are read; * is any index)";
-    table(SHAPES, title, TableTotal::Computations, &["shape"], rows)
+    table(SHAPES_TABLE, title, TableTotal::Computations, &["shape"], rows)
 }
 
-fn outcomes(counts: &Counts) -> Table {
+fn outcome_table(counts: &Counts) -> Table {
     let group = |outcome: SpecificationOutcome| {
-        if matches!(outcome, SpecificationOutcome::Nothing(_)) { "none" } else { SPECIFIED }
+        if matches!(outcome, SpecificationOutcome::Nothing(_)) { "none" } else { SPECIFIED_KEY }
     };
-    let keyed = SpecificationOutcome::all().map(|outcome| ([group(outcome), outcome.name()], outcome.phrase()));
+    let keyed = SpecificationOutcome::all().map(|outcome| ([group(outcome), outcome.name()], outcome.description()));
     let rows = rows(&counts.outcomes, keyed, |&outcome| [group(outcome), outcome.name()]);
     let title = "Specification outcomes, and reasons for no specification";
-    table(OUTCOMES, title, TableTotal::Computations, &["specification", "which"], rows)
+    table(OUTCOMES_TABLE, title, TableTotal::Computations, &["specification", "which"], rows)
 }
 
 /// Returns the tables that count inferred specifications by their classes, such as the region constants that they use.
-fn of_specifications(counts: &Counts) -> [Table; 5] {
+fn specification_tables(counts: &Counts) -> [Table; 5] {
     let classes = &counts.specifications;
     let specifications = |id, title, columns, rows| table(id, title, TableTotal::Specifications, columns, rows);
     let bounds = |kind| Bound::ALL.iter().map(move |bound| ([kind, bound.name()], ""));
@@ -445,13 +445,13 @@ fn of_specifications(counts: &Counts) -> [Table; 5] {
             "products",
             "Occurrences of * in a specification",
             &["occurrences"],
-            numbers(classes, MAX_OPERATORS, |class| class.products),
+            numeric_rows(classes, MAX_OPERATORS, |class| class.products),
         ),
         specifications(
             "sums",
             "Occurrences of + in a specification",
             &["occurrences"],
-            numbers(classes, MAX_OPERATORS, |class| class.sums),
+            numeric_rows(classes, MAX_OPERATORS, |class| class.sums),
         ),
     ]
 }

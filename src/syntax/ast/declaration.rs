@@ -176,7 +176,7 @@ pub struct ArraySpec {
     /// The dimensions; empty only for assumed rank `(..)`.
     pub dimensions: Vec<DimensionSpec>,
     /// Whether the shape is R825 assumed-rank-spec `..`.
-    pub assumed_rank: bool,
+    pub is_assumed_rank: bool,
     /// The span from the opening to the closing parenthesis.
     pub span: Span,
 }

@@ -190,7 +190,7 @@ pub struct Reference {
 
 impl Reference {
     /// Creates a reference that is only a name.
-    pub fn of_name(name: Identifier) -> Reference {
+    pub fn from_name(name: Identifier) -> Reference {
         Reference { parts: smallvec![Part { name, lists: ThinVec::new(), image: None }] }
     }
 
@@ -274,7 +274,7 @@ impl Argument {
 
     /// Returns the index of the dummy argument that matches this actual argument: by keyword if there is one, or else
     /// by `position`. `dummies` yields the lower-case names of the dummy arguments.
-    pub fn dummy<'n>(
+    pub fn dummy_index<'n>(
         &self,
         position: usize,
         mut dummies: impl Iterator<Item = &'n str>,

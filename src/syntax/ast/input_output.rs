@@ -11,7 +11,7 @@ pub struct InputOutput {
     /// The kind of statement, such as READ or WRITE.
     pub operation: IoOperation,
     /// Whether the control list is in parentheses: `read (5) x` as opposed to `read 5, x`.
-    pub bracketed: bool,
+    pub is_parenthesised: bool,
     /// The control list: `unit=6`, or positional items without a keyword. It has one item for PRINT, `read f, …`,
     /// `type`, `accept` and `rewind 10`.
     pub control: Vec<IoControl>,

@@ -137,18 +137,18 @@ pub enum StatementKind {
     Function(Box<Subprogram>),
     /// R1539 `module procedure name` (a separate module procedure) or R1506 `[module] procedure [::] names` in an
     /// interface.
-    ModuleProcedure { module: bool, names: Vec<Identifier> },
+    ModuleProcedure { has_module_keyword: bool, names: Vec<Identifier> },
     /// ENTRY (R1541).
     Entry { name: Identifier, dummies: Vec<DummyArgument>, suffix: Suffix },
     /// CONTAINS (R1543).
     Contains,
     /// Any END statement, such as `end`, `end do` or `endprogram x`, but not ENDFILE. Only END TEAM has options
     /// (R1114).
-    End { of: Option<EndOf>, options: Option<ArgumentList>, name: Option<Identifier> },
+    End { kind: Option<EndKind>, options: Option<ArgumentList>, name: Option<Identifier> },
 
     // Specification part (clauses 7, 8, 14, 15)
-    /// USE (R1409). `nature` is `intrinsic` or `non_intrinsic`, and `only` is set if there is an ONLY list.
-    Use { nature: Option<Identifier>, module: Identifier, only: bool, items: Vec<UseItem> },
+    /// USE (R1409). `nature` is `intrinsic` or `non_intrinsic`, and `has_only` is set if there is an ONLY list.
+    Use { nature: Option<Identifier>, module: Identifier, has_only: bool, items: Vec<UseItem> },
     /// IMPORT (R867). `mode` is `only`, `none` or `all`.
     Import { mode: Option<Identifier>, names: Vec<Identifier> },
     /// IMPLICIT (R863).
@@ -201,7 +201,7 @@ pub enum StatementKind {
     /// ENUMERATION TYPE (Fortran 2023, R766).
     EnumerationType { attributes: Vec<Attribute>, name: Identifier },
     /// F202Y `template name(parameters)` or `requirement name(parameters)`.
-    Template { requirement: bool, name: Identifier, parameters: Vec<Identifier> },
+    Template { is_requirement: bool, name: Identifier, parameters: Vec<Identifier> },
     /// F202Y `require addable(t, plus)`, stored as the text after the keyword.
     Require(Name),
     /// F202Y `instantiate add_t(real), only: add_real => addit`, stored as the text after the keyword.
@@ -251,7 +251,7 @@ pub enum StatementKind {
     /// RETURN (R1542), with the index of an alternate return, if any.
     Return(Option<Box<Expression>>),
     /// STOP (R1160) or ERROR STOP (R1161), with the stop code and the value of `quiet=`.
-    Stop { error: bool, code: Option<Box<Expression>>, quiet: Option<Box<Expression>> },
+    Stop { is_error_stop: bool, code: Option<Box<Expression>>, quiet: Option<Box<Expression>> },
     /// Fortran 77 PAUSE.
     Pause(Option<Box<Expression>>),
     /// READ, WRITE, PRINT, OPEN, CLOSE, … (clause 12).
@@ -319,7 +319,7 @@ enum StatementContent<'t> {
     Selector(&'t Selector),
     /// Type declarations, whose entities and attributes may specify shapes.
     Declarations(&'t [TypeDeclaration]),
-    Attributed(&'t Attribute, &'t [Entity]),
+    AttributedEntities(&'t Attribute, &'t [Entity]),
     Groups(&'t [NamedGroup]),
     CrayPointers(&'t [CrayPointer]),
     /// A statement with no action, associations, selector or type declarations.
@@ -333,7 +333,7 @@ impl StatementKind {
     }
 
     /// Returns the action of a one-line IF, WHERE or FORALL, or else the statement itself.
-    pub fn executed(&self) -> &StatementKind {
+    pub fn executed_statement(&self) -> &StatementKind {
         self.action().map_or(self, |action| &action.kind)
     }
 
@@ -356,7 +356,9 @@ impl StatementKind {
                 let entities = declarations.iter().flat_map(|declaration| &declaration.entities);
                 (entities.collect(), attributes.filter_map(Attribute::dimension).next())
             }
-            StatementContent::Attributed(attribute, entities) => (entities.iter().collect(), attribute.dimension()),
+            StatementContent::AttributedEntities(attribute, entities) => {
+                (entities.iter().collect(), attribute.dimension())
+            }
             StatementContent::Groups(groups) => (groups.iter().flat_map(|group| &group.entities).collect(), None),
             StatementContent::CrayPointers(pointers) => {
                 (pointers.iter().map(|pointer| &pointer.pointee).collect(), None)
@@ -381,7 +383,9 @@ impl StatementKind {
             Kind::SelectType(selector) | Kind::SelectRank(selector) => StatementContent::Selector(selector),
             Kind::TypeDeclaration(declaration) => StatementContent::Declarations(std::slice::from_ref(declaration)),
             Kind::Records(declarations) => StatementContent::Declarations(declarations),
-            Kind::AttributeStatement { attribute, entities, .. } => StatementContent::Attributed(attribute, entities),
+            Kind::AttributeStatement { attribute, entities, .. } => {
+                StatementContent::AttributedEntities(attribute, entities)
+            }
             Kind::Common(groups) => StatementContent::Groups(groups),
             Kind::CrayPointer(pointers) => StatementContent::CrayPointers(pointers),
             shapeless_declarative!()
@@ -452,7 +456,7 @@ pub struct Subprogram {
     /// The procedure's name.
     pub name: Identifier,
     /// The deferred arguments in braces that make the subprogram a template procedure (F202Y).
-    pub deferred: Vec<Identifier>,
+    pub deferred_arguments: Vec<Identifier>,
     /// `*8` after a function's name (an extension).
     pub length: Option<Length>,
     /// Dummy arguments.
@@ -484,7 +488,7 @@ pub struct Suffix {
 /// The kind of construct or unit that an END statement ends.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[allow(missing_docs, reason = "each is named after what it ends")]
-pub enum EndOf {
+pub enum EndKind {
     Program,
     Module,
     Submodule,

@@ -11,7 +11,7 @@ use oxc_index::{IndexVec, define_index_type};
 use super::declaration::Prefix;
 use super::expression::{Expression, ExpressionKind};
 use super::names::{Identifier, Name, NameTable};
-use super::statement::{EndOf, Statement, StatementKind, Subprogram};
+use super::statement::{EndKind, Statement, StatementKind, Subprogram};
 
 define_index_type! {
     /// Index of a statement in [`Tree::statements`].
@@ -44,7 +44,7 @@ pub struct Tree {
     /// The interned names.
     pub names: NameTable,
     /// The missing, surplus and mismatched END statements (F006), each with a message.
-    pub unbalanced: Vec<(Span, String)>,
+    pub nesting_errors: Vec<(Span, String)>,
     /// The prescanned source, with its source files, comments and statement flags. It uses the same statement indices
     /// as the tree.
     pub source: Prescanned,
@@ -55,22 +55,22 @@ impl Tree {
     /// unless the statement uses a macro.
     pub fn excerpt(&self, id: StatementId, span: Span) -> String {
         let source = &self.source;
-        let joined = source.statements.get(id.index()).and_then(|statement| source.part_of(statement, span));
+        let joined = source.statements.get(id.index()).and_then(|statement| source.statement_part(statement, span));
         let bytes = joined.unwrap_or_else(|| source.texts.bytes(span).to_vec());
         String::from_utf8_lossy(&bytes).split_whitespace().collect::<Vec<_>>().join(" ")
     }
 
     /// Returns the unparsed statements with their reasons, except those whose text a preprocessor generates.
-    pub fn not_understood(&self) -> impl Iterator<Item = (Span, &str)> {
+    pub fn unparsed_statements(&self) -> impl Iterator<Item = (Span, &str)> {
         self.statements.iter_enumerated().filter_map(|(id, statement)| match &statement.kind {
-            StatementKind::Unparsed(reason) if !self.hides(id) => Some((statement.span, reason.as_str())),
+            StatementKind::Unparsed(reason) if !self.is_fypp_generated(id) => Some((statement.span, reason.as_str())),
             _ => None,
         })
     }
 
     /// Returns whether the fypp preprocessor generates part of a statement, so that the statement's effect is unknown.
-    pub fn hides(&self, id: StatementId) -> bool {
-        self.source.statements.get(id.index()).is_some_and(|logical| logical.hides)
+    pub fn is_fypp_generated(&self, id: StatementId) -> bool {
+        self.source.statements.get(id.index()).is_some_and(|logical| logical.is_fypp_generated)
     }
 
     /// Returns whether a statement is in a WHERE or FORALL construct, so that it may assign only some array elements.
@@ -124,7 +124,10 @@ impl Tree {
     pub fn is_fragment(&self, unit: UnitId) -> bool {
         let unit = &self.units[unit];
         unit.opening.is_none()
-            && !matches!(self.statements[unit.last].kind, StatementKind::End { of: None | Some(EndOf::Program), .. })
+            && !matches!(
+                self.statements[unit.last].kind,
+                StatementKind::End { kind: None | Some(EndKind::Program), .. }
+            )
     }
 
     /// Returns whether the file has a main program. A [fragment](Self::is_fragment) is not one.
@@ -144,7 +147,9 @@ impl Tree {
     /// Returns whether a unit is, or is inside, a template, a requirement or a generic subprogram.
     pub fn is_generic(&self, unit: UnitId) -> bool {
         let is_pattern = |unit: &UnitId| match self.subprogram(*unit) {
-            Some(subprogram) => subprogram.prefixes.contains(&Prefix::Generic) || !subprogram.deferred.is_empty(),
+            Some(subprogram) => {
+                subprogram.prefixes.contains(&Prefix::Generic) || !subprogram.deferred_arguments.is_empty()
+            }
             None => self.units[*unit].kind == UnitKind::Template,
         };
         std::iter::successors(Some(unit), |&unit| self.units[unit].parent).any(|unit| is_pattern(&unit))

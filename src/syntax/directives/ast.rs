@@ -33,7 +33,7 @@ pub struct ParsedDirective {
     /// The span from the directive's name to its last clause.
     pub span: Span,
     /// The statement after the directive. At the end of a file, this is the number of statements.
-    pub next: StatementId,
+    pub next_statement: StatementId,
     /// Whether part of the directive comes from a macro.
     pub is_from_macro: bool,
     /// The reason why the directive could not be parsed. The clauses before the error are kept.
@@ -42,7 +42,7 @@ pub struct ParsedDirective {
 
 impl ParsedDirective {
     /// Returns whether `leaf` is one of the words of the directive's name, such as `do` in `parallel do`.
-    pub fn has(&self, leaf: DirectiveLeaf) -> bool {
+    pub fn has_leaf(&self, leaf: DirectiveLeaf) -> bool {
         self.leaves.contains(&leaf)
     }
 
@@ -79,7 +79,7 @@ pub struct Clause {
     /// The variables, array sections or expressions.
     pub items: Vec<Expression>,
     /// The common blocks, written `/name/`, in the clause's list of variables.
-    pub blocks: Vec<Identifier>,
+    pub common_blocks: Vec<Identifier>,
     /// Whether the clause takes a list of variables, as `private` does, rather than expressions.
     pub lists_variables: bool,
     /// The span from the clause's name to the closing parenthesis.
@@ -192,5 +192,5 @@ pub struct DirectiveRegion {
     /// The index of the innermost enclosing region of the same kind (OpenMP or OpenACC).
     pub parent: Option<usize>,
     /// False if any region of the same nest is not properly nested, or has a directive that could not be parsed.
-    pub is_understood: bool,
+    pub is_well_formed: bool,
 }

@@ -16,7 +16,7 @@ pub use ast::{Clause, DirectiveFault, DirectiveId, DirectiveLeaf, DirectiveRegio
 pub use camfort_source::directives::DirectiveApi;
 pub use vocabulary::{clause_names, directive_names};
 
-use camfort_source::directives::join;
+use camfort_source::directives::join_directives;
 use oxc_index::IndexVec;
 
 use super::ast::names::NameTable;
@@ -38,7 +38,7 @@ pub struct Directives {
 impl Directives {
     /// Parses the directives of a file. A directive that cannot be parsed has a [fault](ParsedDirective::fault).
     pub fn parse(tree: &Tree) -> Directives {
-        let Some((joined, text)) = join(&tree.source) else { return Directives::default() };
+        let Some((joined, text)) = join_directives(&tree.source) else { return Directives::default() };
         let context = ParseContext::new(&text, ParsedStatements::All);
         context.names.replace(tree.names.clone());
         let directives: IndexVec<_, _> =

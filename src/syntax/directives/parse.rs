@@ -18,7 +18,7 @@ use crate::ast::names::Identifier;
 use crate::ast::tree::StatementId;
 use crate::parse::expression::expression;
 use crate::parse::lexical::{
-    Input, ParseContext, Parsed, blank, comma_list, fail, identifier, optional, parenthesised, symbol, word_length,
+    Input, ParseContext, Parsed, comma_list, fail, identifier, optional, parenthesised, skip_blank, symbol, word_length,
 };
 use crate::parse::reference::reference;
 
@@ -30,7 +30,7 @@ pub(super) fn directive(cx: &ParseContext<'_>, joined: JoinedDirective) -> Parse
         clauses: Vec::new(),
         span: joined.lines.first().copied().unwrap_or_default(),
         lines: joined.lines,
-        next: StatementId::from_raw(joined.statements_before),
+        next_statement: StatementId::from_raw(joined.statements_before),
         is_from_macro: false,
         fault: None,
     };
@@ -52,7 +52,7 @@ fn name_and_clauses(
     directive: &mut ParsedDirective,
 ) -> Result<(), DirectiveFault> {
     let api = directive.api;
-    let after_end = words("end", input);
+    let after_end = consume_words("end", input);
     directive.is_end = after_end.is_some();
     let start = after_end.unwrap_or(input);
     let mut rest = start;
@@ -78,12 +78,12 @@ fn name_and_clauses(
 }
 
 /// Consumes the given words, with optional blanks between and after them.
-fn words<'i>(words: &str, input: Input<'i>) -> Option<Input<'i>> {
-    words.split(' ').try_fold(input, |rest, word| rest.strip_prefix(word.as_bytes()).map(blank))
+fn consume_words<'i>(words: &str, input: Input<'i>) -> Option<Input<'i>> {
+    words.split(' ').try_fold(input, |rest, word| rest.strip_prefix(word.as_bytes()).map(skip_blank))
 }
 
 fn longest_leaf<'i>(candidates: &[DirectiveLeaf], input: Input<'i>) -> Option<(Input<'i>, DirectiveLeaf)> {
-    let matches = candidates.iter().filter_map(|&leaf| Some((words(leaf.name(), input)?, leaf)));
+    let matches = candidates.iter().filter_map(|&leaf| Some((consume_words(leaf.name(), input)?, leaf)));
     matches.min_by_key(|(rest, _)| rest.len())
 }
 
@@ -101,9 +101,9 @@ fn clause_name<'i>(
     if length == 0 {
         return Err(DirectiveFault::Syntax(format!("Expected a clause, but found '{}'", first_word(input))));
     }
-    let is_match = |name: &str| input.starts_with(name.as_bytes()) && (cx.fixed_form() || name.len() == length);
+    let is_match = |name: &str| input.starts_with(name.as_bytes()) && (cx.is_fixed_form() || name.len() == length);
     match vocabulary::clauses(api).filter(|(name, _)| is_match(name)).max_by_key(|(name, _)| name.len()) {
-        Some((name, syntax)) => Ok((blank(&input[name.len()..]), name, syntax)),
+        Some((name, syntax)) => Ok((skip_blank(&input[name.len()..]), name, syntax)),
         None => Err(DirectiveFault::UnknownClause(first_word(input), cx.span(input, &input[length..]))),
     }
 }
@@ -121,7 +121,7 @@ fn clause<'i>(
         name,
         modifiers: String::new(),
         items: Vec::new(),
-        blocks: Vec::new(),
+        common_blocks: Vec::new(),
         lists_variables: matches!(syntax, ClauseSyntax::Variables | ClauseSyntax::VariablesFirst),
         span: Span::default(),
     };
@@ -150,7 +150,7 @@ fn clause<'i>(
 
 /// Parses the text between the parentheses of a clause.
 fn arguments<'i>(cx: &ParseContext<'_>, syntax: ClauseSyntax, input: Input<'i>, clause: &mut Clause) -> Parsed<'i, ()> {
-    let (length, colon) = extent(input);
+    let (length, colon) = clause_extent(input);
     let text = |length: usize| String::from_utf8_lossy(&input[..length]).into_owned();
     let mut rest = input;
     if syntax == ClauseSyntax::Uninterpreted {
@@ -165,7 +165,8 @@ fn arguments<'i>(cx: &ParseContext<'_>, syntax: ClauseSyntax, input: Input<'i>, 
     let list = |input| comma_list(input, |input| list_item(cx, lists_variables, input));
     // OpenMP 4.5 encloses the list of a LINEAR clause in its modifier, as in `linear(ref(a, b))`.
     let modifier = ["ref", "uval", "val"].into_iter().filter(|_| clause.name == "linear").find_map(|modifier| {
-        Some((modifier, blank(rest.strip_prefix(modifier.as_bytes())?))).filter(|(_, after)| after.starts_with(b"("))
+        Some((modifier, skip_blank(rest.strip_prefix(modifier.as_bytes())?)))
+            .filter(|(_, after)| after.starts_with(b"("))
     });
     let (rest, items) = match modifier {
         Some((modifier, after)) => {
@@ -176,12 +177,12 @@ fn arguments<'i>(cx: &ParseContext<'_>, syntax: ClauseSyntax, input: Input<'i>, 
     };
     for item in items {
         match item {
-            ClauseItem::Block(name) => clause.blocks.push(name),
+            ClauseItem::CommonBlock(name) => clause.common_blocks.push(name),
             ClauseItem::Value(value) => clause.items.push(value),
         }
     }
     let is_closed = length < input.len();
-    if is_closed && word_length(blank(rest)) > 0 {
+    if is_closed && word_length(skip_blank(rest)) > 0 {
         return fail(rest, ",");
     }
     let has_step = syntax == ClauseSyntax::VariablesFirst && rest.starts_with(b":");
@@ -189,13 +190,13 @@ fn arguments<'i>(cx: &ParseContext<'_>, syntax: ClauseSyntax, input: Input<'i>, 
 }
 
 enum ClauseItem {
-    Block(Identifier),
+    CommonBlock(Identifier),
     Value(Expression),
 }
 
 fn list_item<'i>(cx: &ParseContext<'_>, is_variable: bool, input: Input<'i>) -> Parsed<'i, ClauseItem> {
     let slash = |input| symbol("/", input);
-    let block = delimited(slash, |input| identifier(cx, input), slash).map(ClauseItem::Block);
+    let block = delimited(slash, |input| identifier(cx, input), slash).map(ClauseItem::CommonBlock);
     let value = |input: Input<'i>| -> Parsed<'i, Expression> {
         if !is_variable {
             return expression(cx, input);
@@ -212,7 +213,7 @@ fn list_item<'i>(cx: &ParseContext<'_>, is_variable: bool, input: Input<'i>) -> 
 
 /// Returns the offset of the first unmatched closing parenthesis in `input`, and the offset of the last colon before it
 /// that is not in nested parentheses.
-fn extent(input: Input<'_>) -> (usize, Option<usize>) {
+fn clause_extent(input: Input<'_>) -> (usize, Option<usize>) {
     let (mut depth, mut colon, mut quote) = (0_usize, None, None);
     for (offset, &byte) in input.iter().enumerate() {
         match (quote, byte) {

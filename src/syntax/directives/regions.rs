@@ -12,23 +12,23 @@ pub(super) fn attach(tree: &Tree, directives: &IndexVec<DirectiveId, ParsedDirec
     let mut stacks = DirectiveApi::ALL.map(|_| Vec::new());
     for (id, directive) in directives.iter_enumerated() {
         let open = &mut stacks[directive.api as usize];
-        RegionBuilder { tree, directives, regions: &mut regions, open }.add(id, directive);
+        RegionBuilder { tree, directives, regions: &mut regions, open_regions: open }.add(id, directive);
     }
     for open in &mut stacks {
-        let mut builder = RegionBuilder { tree, directives, regions: &mut regions, open };
-        while !builder.open.is_empty() {
+        let mut builder = RegionBuilder { tree, directives, regions: &mut regions, open_regions: open };
+        while !builder.open_regions.is_empty() {
             builder.close_innermost();
         }
     }
     // A fault anywhere in a nest of regions can change the meaning of all of them.
     for index in (0..regions.len()).rev() {
-        if let Some(parent) = regions[index].parent.filter(|_| !regions[index].is_understood) {
-            regions[parent].is_understood = false;
+        if let Some(parent) = regions[index].parent.filter(|_| !regions[index].is_well_formed) {
+            regions[parent].is_well_formed = false;
         }
     }
     for index in 0..regions.len() {
-        if regions[index].parent.is_some_and(|parent| !regions[parent].is_understood) {
-            regions[index].is_understood = false;
+        if regions[index].parent.is_some_and(|parent| !regions[parent].is_well_formed) {
+            regions[index].is_well_formed = false;
         }
     }
     regions
@@ -48,22 +48,23 @@ struct RegionBuilder<'b> {
     directives: &'b IndexVec<DirectiveId, ParsedDirective>,
     regions: &'b mut Vec<DirectiveRegion>,
     /// The open regions, outermost first.
-    open: &'b mut Vec<OpenRegion>,
+    open_regions: &'b mut Vec<OpenRegion>,
 }
 
 impl RegionBuilder<'_> {
     fn add(&mut self, id: DirectiveId, directive: &ParsedDirective) {
-        while self.open.last().is_some_and(|open| self.has_ended(open, directive)) {
+        while self.open_regions.last().is_some_and(|open| self.has_ended(open, directive)) {
             self.close_innermost();
         }
         // A metadirective may stand for any other directive.
         if directive.fault.is_some() || directive.leaves.iter().any(|leaf| leaf.name().ends_with("metadirective")) {
-            self.distrust_innermost();
+            self.mark_innermost_malformed();
         }
         let Some(&last) = directive.leaves.last() else {
             // These may be the lost clauses of the directive before, or open a region around the directives after.
             if !directive.is_end {
-                let end = self.construct_end(directive.next, ConstructKind::Do).unwrap_or(directive.next);
+                let end =
+                    self.construct_end(directive.next_statement, ConstructKind::Do).unwrap_or(directive.next_statement);
                 self.push(id, end, false);
             }
             return;
@@ -73,19 +74,19 @@ impl RegionBuilder<'_> {
                 self.end(id, directive);
             }
         } else if last.governs_loop() {
-            let end = self.construct_end(directive.next, ConstructKind::Do);
-            self.push(id, end.unwrap_or(directive.next), false);
+            let end = self.construct_end(directive.next_statement, ConstructKind::Do);
+            self.push(id, end.unwrap_or(directive.next_statement), false);
             if end.is_none() {
-                self.distrust_innermost();
+                self.mark_innermost_malformed();
             }
         } else if last == DirectiveLeaf::Atomic {
             let count = if directive.clause("capture").is_some() { 2 } else { 1 };
-            self.push(id, (directive.next + count).min(self.tree.statements.next_idx()), false);
+            self.push(id, (directive.next_statement + count).min(self.tree.statements.next_idx()), false);
         } else if last == DirectiveLeaf::Section {
-            self.end_section(directive.next);
-            self.push(id, self.unit_end(directive.next), true);
+            self.end_section(directive.next_statement);
+            self.push(id, self.unit_end(directive.next_statement), true);
         } else if opens_block(directive, last) {
-            self.push(id, self.unit_end(directive.next), true);
+            self.push(id, self.unit_end(directive.next_statement), true);
         }
     }
 
@@ -98,60 +99,61 @@ impl RegionBuilder<'_> {
         let block_end = self.block_end(region).filter(|_| open.needs_end);
         let end = block_end.unwrap_or(region.statements.end);
         // The END directive of ATOMIC COMPARE follows an IF construct.
-        let may_end_later = opening.has(DirectiveLeaf::Atomic) || open.needs_end && block_end.is_some();
-        if is_own_end { directive.next > end && !may_end_later } else { directive.next >= end }
+        let may_end_later = opening.has_leaf(DirectiveLeaf::Atomic) || open.needs_end && block_end.is_some();
+        if is_own_end { directive.next_statement > end && !may_end_later } else { directive.next_statement >= end }
     }
 
     /// Closes a region that has no END directive.
     fn close_innermost(&mut self) {
-        let Some(open) = self.open.pop().filter(|open| open.needs_end) else { return };
+        let Some(open) = self.open_regions.pop().filter(|open| open.needs_end) else { return };
         match self.block_end(&self.regions[open.index]) {
             Some(end) => self.regions[open.index].statements.end = end,
-            None => self.regions[open.index].is_understood = false,
+            None => self.regions[open.index].is_well_formed = false,
         }
     }
 
     fn end(&mut self, id: DirectiveId, directive: &ParsedDirective) {
-        if directive.has(DirectiveLeaf::Sections) {
-            self.end_section(directive.next);
+        if directive.has_leaf(DirectiveLeaf::Sections) {
+            self.end_section(directive.next_statement);
         }
-        let innermost = self.open.last().map(|open| &mut self.regions[open.index]);
+        let innermost = self.open_regions.last().map(|open| &mut self.regions[open.index]);
         match innermost.filter(|region| self.directives[region.directive].leaves == directive.leaves) {
             Some(region) => {
                 region.end = Some(id);
-                region.statements.end = directive.next;
-                self.open.pop();
+                region.statements.end = directive.next_statement;
+                self.open_regions.pop();
             }
-            None => self.distrust_innermost(),
+            None => self.mark_innermost_malformed(),
         }
     }
 
     fn end_section(&mut self, end: StatementId) {
-        let innermost = self.open.last().map(|open| &mut self.regions[open.index]);
-        if let Some(section) = innermost.filter(|region| self.directives[region.directive].has(DirectiveLeaf::Section))
+        let innermost = self.open_regions.last().map(|open| &mut self.regions[open.index]);
+        if let Some(section) =
+            innermost.filter(|region| self.directives[region.directive].has_leaf(DirectiveLeaf::Section))
         {
             section.statements.end = end;
-            self.open.pop();
+            self.open_regions.pop();
         }
     }
 
     fn push(&mut self, id: DirectiveId, end: StatementId, needs_end: bool) {
         let directive = &self.directives[id];
-        let parent = self.open.last().map(|open| open.index);
-        self.open.push(OpenRegion { index: self.regions.len(), needs_end });
+        let parent = self.open_regions.last().map(|open| open.index);
+        self.open_regions.push(OpenRegion { index: self.regions.len(), needs_end });
         let is_understood = directive.fault.is_none();
         self.regions.push(DirectiveRegion {
             directive: id,
             end: None,
-            statements: directive.next..end,
+            statements: directive.next_statement..end,
             parent,
-            is_understood,
+            is_well_formed: is_understood,
         });
     }
 
-    fn distrust_innermost(&mut self) {
-        if let Some(open) = self.open.last() {
-            self.regions[open.index].is_understood = false;
+    fn mark_innermost_malformed(&mut self) {
+        if let Some(open) = self.open_regions.last() {
+            self.regions[open.index].is_well_formed = false;
         }
     }
 
@@ -159,7 +161,7 @@ impl RegionBuilder<'_> {
     /// directive.
     fn block_end(&self, region: &DirectiveRegion) -> Option<StatementId> {
         let opening = &self.directives[region.directive];
-        let is_divided = opening.has(DirectiveLeaf::Section) || opening.has(DirectiveLeaf::Sections);
+        let is_divided = opening.has_leaf(DirectiveLeaf::Section) || opening.has_leaf(DirectiveLeaf::Sections);
         let end = self.construct_end(region.statements.start, ConstructKind::Block);
         end.filter(|_| opening.api == DirectiveApi::OpenMp && !is_divided)
     }

@@ -103,7 +103,7 @@ pub enum Evaluation {
 
 impl Evaluation {
     /// Evaluates an elemental or kind function on integers. Returns `None` for any other function, or on overflow.
-    pub fn of_scalars(self, values: &[i64]) -> Option<i64> {
+    pub fn evaluate_scalars(self, values: &[i64]) -> Option<i64> {
         match (self, values) {
             (Evaluation::Maximum, operands) => operands.iter().copied().max(),
             (Evaluation::Minimum, operands) => operands.iter().copied().min(),
@@ -145,7 +145,7 @@ impl Evaluation {
 
     /// Evaluates a reduction such as SUM over the elements of an array. Returns `None` for any other function, or on
     /// overflow.
-    pub fn of_elements(self, elements: &[i64]) -> Option<i64> {
+    pub fn evaluate_reduction(self, elements: &[i64]) -> Option<i64> {
         let mut elements = elements.iter().copied();
         match self {
             Evaluation::LargestElement => elements.max(),

@@ -3,7 +3,7 @@
 use super::row::{Intrinsic, rows};
 
 /// The generic functions of the standard, and the extensions that are not just specific names for a standard function.
-pub(super) const GENERIC: &[Intrinsic] = rows! {
+pub(super) const GENERIC_FUNCTIONS: &[Intrinsic] = rows! {
     Elemental abs(a) = Magnitude;
     Elemental achar(i [kind]): Character;
     Elemental acos(x);
@@ -234,7 +234,7 @@ pub(super) const GENERIC: &[Intrinsic] = rows! {
 
 /// The functions of ISO_C_BINDING (clause 18.2.3) that are recognised by name. They do not read the value of their
 /// argument, and Fortran 2008 classifies them as inquiry functions.
-pub(super) const OF_MODULES: &[Intrinsic] = rows! {
+pub(super) const MODULE_FUNCTIONS: &[Intrinsic] = rows! {
     Inquiry c_funloc(x): Other;
     Inquiry c_loc(x): Other;
 };
@@ -242,7 +242,7 @@ pub(super) const OF_MODULES: &[Intrinsic] = rows! {
 /// The specific names with their generic functions: those of Fortran 77 (table 16.2), and compiler extensions for
 /// further kinds. AMAX0, AMIN0, MAX1 and MIN1 are not listed, because they convert their result.
 #[rustfmt::skip]
-pub(super) const SPECIFIC: &[(&str, &str)] = &[
+pub(super) const SPECIFIC_NAMES: &[(&str, &str)] = &[
     ("algama", "log_gamma"), ("alog", "log"), ("alog10", "log10"), ("amax1", "max"), ("amin1", "min"), ("amod", "mod"),
     ("besj0", "bessel_j0"), ("besj1", "bessel_j1"), ("besjn", "bessel_jn"), ("besy0", "bessel_y0"),
     ("besy1", "bessel_y1"), ("besyn", "bessel_yn"), ("cabs", "abs"), ("ccos", "cos"), ("cdabs", "abs"),

@@ -5,39 +5,40 @@
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LibraryProcedure {
     /// The procedure may change only the arguments at these positions, counted from 0.
-    Changes(&'static [usize]),
+    ChangesOnly(&'static [usize]),
     /// The procedure may change any of its arguments.
-    ChangesArguments,
+    ChangesAnyArgument,
 }
 
 /// Returns the arguments that the library procedure with this lower-case name may change, or `None` if no known library
 /// has the procedure.
 pub fn library_procedure(name: &str) -> Option<LibraryProcedure> {
-    let procedure = of_types(name).or_else(|| listed(OTHER, name)).map(LibraryProcedure::Changes);
+    let procedure =
+        blas_or_lapack_outputs(name).or_else(|| look_up(OTHER_PROCEDURES, name)).map(LibraryProcedure::ChangesOnly);
     procedure.or_else(|| {
-        let mut prefixes = [MPI, NETCDF, OPENMP].into_iter().flatten();
-        (prefixes.any(|prefix| name.starts_with(prefix)) || is_of_lapack(name))
-            .then_some(LibraryProcedure::ChangesArguments)
+        let mut prefixes = [MPI_PREFIXES, NETCDF_PREFIXES, OPENMP_PREFIXES].into_iter().flatten();
+        (prefixes.any(|prefix| name.starts_with(prefix)) || is_lapack_name(name))
+            .then_some(LibraryProcedure::ChangesAnyArgument)
     })
 }
 
 /// The prefixes of MPI names, which programs do not use for their own procedures.
-pub const MPI: &[&str] = &["mpi_", "pmpi_", "mpix_"];
+pub const MPI_PREFIXES: &[&str] = &["mpi_", "pmpi_", "mpix_"];
 /// The prefixes of NetCDF and PnetCDF names.
-pub const NETCDF: &[&str] = &["nf90_", "nf_", "nf90mpi_", "nfmpi_"];
+pub const NETCDF_PREFIXES: &[&str] = &["nf90_", "nf_", "nf90mpi_", "nfmpi_"];
 /// The prefixes of OpenMP names.
-pub const OPENMP: &[&str] = &["omp_", "kmp_", "openmp_"];
+pub const OPENMP_PREFIXES: &[&str] = &["omp_", "kmp_", "openmp_"];
 
 /// Returns the positions of the arguments that a BLAS or LAPACK procedure changes. `name` starts with a type letter, as
 /// in `daxpy` or `zgemm`.
-fn of_types(name: &str) -> Option<&'static [usize]> {
+fn blas_or_lapack_outputs(name: &str) -> Option<&'static [usize]> {
     let rest = name.strip_prefix(['s', 'd', 'c', 'z'])?;
-    listed(BLAS, rest).or_else(|| listed(LAPACK, rest))
+    look_up(BLAS, rest).or_else(|| look_up(LAPACK, rest))
 }
 
 /// Returns whether a name follows the naming scheme of LAPACK and ScaLAPACK: a type, a kind of matrix and a computation
 /// (LAPACK Users' Guide, "Naming Scheme"). Computations that take a callback (`es`, `esx`) are excluded.
-fn is_of_lapack(name: &str) -> bool {
+fn is_lapack_name(name: &str) -> bool {
     const MATRICES: &str = "bd gb ge gg gt hb he hp hs or pb po pp pt sb sp st sy tb tp tr un";
     const COMPUTATIONS: &str = "brd con edc eqr equ erf ev evc evd evr evx gqr gst gtr gv gvd gvx hrd lqf ls lsd lse lss lsy \
         mqr mtr qp3 qrf rfs sdd sv svd svx trd trf tri trs";
@@ -48,7 +49,7 @@ fn is_of_lapack(name: &str) -> bool {
         .is_some_and(|(matrix, computation)| is_among(matrix, MATRICES) && is_among(computation, COMPUTATIONS))
 }
 
-fn listed(table: &'static [(&'static str, &'static [usize])], name: &str) -> Option<&'static [usize]> {
+fn look_up(table: &'static [(&'static str, &'static [usize])], name: &str) -> Option<&'static [usize]> {
     table.binary_search_by_key(&name, |(procedure_name, _)| procedure_name).ok().map(|index| table[index].1)
 }
 
@@ -76,7 +77,7 @@ const LAPACK: &[(&str, &[usize])] = &[
 
 /// The library procedures that no other table covers, each with the positions of the arguments that it changes.
 #[rustfmt::skip]
-const OTHER: &[(&str, &[usize])] = &[
+const OTHER_PROCEDURES: &[(&str, &[usize])] = &[
     ("csrot", &[1, 3]), ("csscal", &[2]), ("dcabs1", &[]), ("dsdot", &[]), ("dzasum", &[]), ("dznrm2", &[]),
     ("icamax", &[]), ("idamax", &[]), ("ilaenv", &[]), ("isamax", &[]), ("izamax", &[]), ("lsame", &[]),
     ("mpi_allgather", &[3, 7]), ("mpi_allgatherv", &[3, 8]), ("mpi_allreduce", &[1, 6]), ("mpi_alltoall", &[3, 7]),
@@ -97,18 +98,18 @@ mod tests {
 
     #[test]
     fn tables_are_in_order() {
-        for table in [BLAS, LAPACK, OTHER] {
+        for table in [BLAS, LAPACK, OTHER_PROCEDURES] {
             assert!(table.is_sorted_by_key(|(name, _)| name), "{table:?}");
         }
     }
 
     #[test]
     fn procedures_are_found_by_their_types() {
-        assert_eq!(library_procedure("dgemm"), Some(LibraryProcedure::Changes(&[11])));
-        assert_eq!(library_procedure("zher2k"), Some(LibraryProcedure::Changes(&[10])));
-        assert_eq!(library_procedure("mpi_allreduce"), Some(LibraryProcedure::Changes(&[1, 6])));
-        assert_eq!(library_procedure("nf90_get_var"), Some(LibraryProcedure::ChangesArguments));
-        assert_eq!(library_procedure("zhpev"), Some(LibraryProcedure::ChangesArguments));
+        assert_eq!(library_procedure("dgemm"), Some(LibraryProcedure::ChangesOnly(&[11])));
+        assert_eq!(library_procedure("zher2k"), Some(LibraryProcedure::ChangesOnly(&[10])));
+        assert_eq!(library_procedure("mpi_allreduce"), Some(LibraryProcedure::ChangesOnly(&[1, 6])));
+        assert_eq!(library_procedure("nf90_get_var"), Some(LibraryProcedure::ChangesAnyArgument));
+        assert_eq!(library_procedure("zhpev"), Some(LibraryProcedure::ChangesAnyArgument));
         assert_eq!(library_procedure("dgees"), None);
         assert_eq!(library_procedure("xgemm"), None);
         assert_eq!(library_procedure("dgemmx"), None);

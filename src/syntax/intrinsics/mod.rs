@@ -17,14 +17,14 @@ mod subroutines;
 mod tests;
 
 pub use evaluate::{Evaluation, IntegerOperation, compare_strings};
-pub use libraries::{LibraryProcedure, MPI, NETCDF, OPENMP, library_procedure};
+pub use libraries::{LibraryProcedure, MPI_PREFIXES, NETCDF_PREFIXES, OPENMP_PREFIXES, library_procedure};
 pub use row::{Intrinsic, IntrinsicClass, IntrinsicDummy, ResultShape, ResultType};
 
 /// Returns the intrinsic function with this generic or specific name, which must be in lower case.
 pub fn function(name: &str) -> Option<&'static Intrinsic> {
-    find(functions::GENERIC, name).or_else(|| {
-        let index = functions::SPECIFIC.binary_search_by(|(specific, _)| (*specific).cmp(name)).ok()?;
-        find(functions::GENERIC, functions::SPECIFIC[index].1)
+    find(functions::GENERIC_FUNCTIONS, name).or_else(|| {
+        let index = functions::SPECIFIC_NAMES.binary_search_by(|(specific, _)| (*specific).cmp(name)).ok()?;
+        find(functions::GENERIC_FUNCTIONS, functions::SPECIFIC_NAMES[index].1)
     })
 }
 
@@ -35,7 +35,7 @@ pub fn subroutine(name: &str) -> Option<&'static Intrinsic> {
 
 /// Returns the intrinsic function, intrinsic subroutine or procedure of an intrinsic module with this lower-case name.
 pub fn procedure(name: &str) -> Option<&'static Intrinsic> {
-    function(name).or_else(|| subroutine(name)).or_else(|| find(functions::OF_MODULES, name))
+    function(name).or_else(|| subroutine(name)).or_else(|| find(functions::MODULE_FUNCTIONS, name))
 }
 
 fn find(table: &'static [Intrinsic], name: &str) -> Option<&'static Intrinsic> {

@@ -38,19 +38,19 @@ const FORTRAN_77: &str = "alog=log alog10=log10 amax0=amax0 amax1=max amin0=amin
     dsqrt=sqrt dtan=tan dtanh=tanh float=real iabs=abs idim=dim idint=int idnint=nint ifix=int isign=sign max0=max max1=max1 \
     min0=min min1=min1 sngl=real";
 
-fn known(name: &str) -> &'static Intrinsic {
+fn intrinsic_named(name: &str) -> &'static Intrinsic {
     function(name).unwrap_or_else(|| panic!("{name} is not known"))
 }
 
 #[test]
 fn the_tables_are_sorted_and_names_are_unique() {
-    for table in [functions::GENERIC, functions::OF_MODULES, subroutines::SUBROUTINES] {
+    for table in [functions::GENERIC_FUNCTIONS, functions::MODULE_FUNCTIONS, subroutines::SUBROUTINES] {
         assert!(table.windows(2).all(|pair| pair[0].name < pair[1].name));
     }
-    assert!(functions::SPECIFIC.windows(2).all(|pair| pair[0].0 < pair[1].0));
-    let generic: BTreeSet<&str> = functions::GENERIC.iter().map(|row| row.name).collect();
+    assert!(functions::SPECIFIC_NAMES.windows(2).all(|pair| pair[0].0 < pair[1].0));
+    let generic: BTreeSet<&str> = functions::GENERIC_FUNCTIONS.iter().map(|row| row.name).collect();
     assert!(
-        functions::SPECIFIC
+        functions::SPECIFIC_NAMES
             .iter()
             .all(|(specific, generic_name)| generic.contains(generic_name) && !generic.contains(specific))
     );
@@ -65,7 +65,7 @@ fn classes_are_those_of_the_standard() {
         (TRANSFORMATIONAL, IntrinsicClass::Transformational),
     ];
     for (names, class) in classes {
-        names.split_whitespace().for_each(|name| assert_eq!(known(name).class, class, "{name}"));
+        names.split_whitespace().for_each(|name| assert_eq!(intrinsic_named(name).class, class, "{name}"));
     }
     assert!(SUBROUTINES.split_whitespace().all(|name| subroutine(name).is_some() && function(name).is_none()));
     assert!(subroutine("random").is_none() && function("foo").is_none());
@@ -75,14 +75,14 @@ fn classes_are_those_of_the_standard() {
 fn specific_names_stand_for_their_generic_one() {
     for pair in FORTRAN_77.split_whitespace() {
         let (specific, generic) = pair.split_once('=').expect("a pair");
-        assert_eq!(known(specific), known(generic), "{specific}");
-        assert_eq!(known(specific).name, generic);
+        assert_eq!(intrinsic_named(specific), intrinsic_named(generic), "{specific}");
+        assert_eq!(intrinsic_named(specific).name, generic);
     }
 }
 
 #[test]
 fn optional_arguments_are_last_and_keywords_unique() {
-    for row in functions::GENERIC.iter().chain(subroutines::SUBROUTINES) {
+    for row in functions::GENERIC_FUNCTIONS.iter().chain(subroutines::SUBROUTINES) {
         assert!(row.arguments.is_sorted_by_key(|dummy| dummy.is_optional), "{}", row.name);
         let keywords: BTreeSet<&str> = row.arguments.iter().map(|dummy| dummy.name).collect();
         assert_eq!(keywords.len(), row.arguments.len(), "{}", row.name);
@@ -95,10 +95,10 @@ fn arguments_are_those_of_the_standard() {
         let dummy_text = |dummy: &IntrinsicDummy| format!("{}{}", dummy.name, if dummy.is_optional { "?" } else { "" });
         row.arguments.iter().map(dummy_text).collect::<Vec<_>>().join(" ")
     };
-    assert_eq!(signature(known("maxloc")), "array dim? mask? kind? back?");
-    assert_eq!(signature(known("eoshift")), "array shift boundary? dim?");
-    assert_eq!(signature(known("spread")), "source dim ncopies");
-    assert_eq!(signature(known("selected_real_kind")), "p? r? radix?");
+    assert_eq!(signature(intrinsic_named("maxloc")), "array dim? mask? kind? back?");
+    assert_eq!(signature(intrinsic_named("eoshift")), "array shift boundary? dim?");
+    assert_eq!(signature(intrinsic_named("spread")), "source dim ncopies");
+    assert_eq!(signature(intrinsic_named("selected_real_kind")), "p? r? radix?");
     let intents = |name: &str| {
         let row = subroutine(name).expect("a subroutine");
         row.arguments.iter().map(|dummy| dummy.intent).collect::<Vec<Intent>>()
@@ -117,13 +117,14 @@ fn arguments_are_those_of_the_standard() {
         IntrinsicClass::Transformational,
     ];
     let changes = |row: &&Intrinsic| row.arguments.iter().any(|dummy| dummy.intent != In);
-    let modifying_functions = functions::GENERIC.iter().filter(|row| pure.contains(&row.class)).filter(changes);
+    let modifying_functions =
+        functions::GENERIC_FUNCTIONS.iter().filter(|row| pure.contains(&row.class)).filter(changes);
     assert_eq!(modifying_functions.map(|row| row.name).collect::<Vec<_>>(), ["next", "previous"]);
 }
 
 #[test]
 fn shapes_follow_from_what_functions_do() {
-    let with_dim = functions::GENERIC.iter().filter(|row| row.position("dim").is_some());
+    let with_dim = functions::GENERIC_FUNCTIONS.iter().filter(|row| row.position("dim").is_some());
     for row in with_dim {
         let expected_shapes = [
             ResultShape::Reduction,
@@ -135,15 +136,16 @@ fn shapes_follow_from_what_functions_do() {
         ];
         assert!(expected_shapes.contains(&row.shape) || row.name == "size", "{}", row.name);
     }
-    assert_eq!(known("dot_product").shape, ResultShape::VectorProduct);
-    assert_eq!(known("merge").shape, ResultShape::Elemental);
-    assert_eq!(known("kind").shape, ResultShape::Scalar);
+    assert_eq!(intrinsic_named("dot_product").shape, ResultShape::VectorProduct);
+    assert_eq!(intrinsic_named("merge").shape, ResultShape::Elemental);
+    assert_eq!(intrinsic_named("kind").shape, ResultShape::Scalar);
 }
 
 #[test]
 fn functions_of_integers_have_their_values() {
-    let value =
-        |name: &str, arguments: &[i64]| known(name).evaluation.and_then(|evaluation| evaluation.of_scalars(arguments));
+    let value = |name: &str, arguments: &[i64]| {
+        intrinsic_named(name).evaluation.and_then(|evaluation| evaluation.evaluate_scalars(arguments))
+    };
     let cases: &[(&str, &[i64], Option<i64>)] = &[
         ("max", &[3, 9, -4], Some(9)),
         ("min0", &[3, 9, -4], Some(-4)),
@@ -177,8 +179,9 @@ fn functions_of_integers_have_their_values() {
 
 #[test]
 fn reductions_have_their_values() {
-    let value =
-        |name: &str, elements: &[i64]| known(name).evaluation.and_then(|evaluation| evaluation.of_elements(elements));
+    let value = |name: &str, elements: &[i64]| {
+        intrinsic_named(name).evaluation.and_then(|evaluation| evaluation.evaluate_reduction(elements))
+    };
     assert_eq!(value("maxval", &[3, 9, -4]), Some(9));
     assert_eq!(value("minval", &[3, 9, -4]), Some(-4));
     assert_eq!((value("sum", &[3, 9, -4]), value("sum", &[])), (Some(8), Some(0)));

@@ -28,28 +28,28 @@ use rustc_hash::FxHashSet;
 
 use super::ast::declaration::TypeSpecKind;
 use super::ast::names::{Name, NameTable};
-use super::ast::statement::{EndOf, Statement, StatementKind};
+use super::ast::statement::{EndKind, Statement, StatementKind};
 use super::ast::tree::{Construct, ConstructId, ConstructKind, StatementId, Tree, UnitId};
-use super::nesting::roles::{BlockRole, block_role, construct_kinds, end_of};
+use super::nesting::roles::{BlockRole, block_role, construct_kinds, end_kind};
 use super::nesting::unbalanced::{construct_name, construct_text, end_text};
 use super::nesting::units::OpenUnit;
 use super::parse::entity::has_double_colon;
-use super::parse::io::type_output_of;
+use super::parse::io::namelist_type_output;
 use super::parse::lexical::{ParseContext, ParsedStatements};
 use super::parse::statement::statement;
 
 /// Parses the statements of a prescanned file, and groups them into constructs and program units.
 pub fn parse(source: Prescanned) -> Tree {
-    parse_as_far_as(ParsedStatements::All, source)
+    parse_selected(ParsedStatements::All, source)
 }
 
 /// Like [`parse()`], but only for declarations. Executable statements become CONTINUE, so the tree has no constructs
 /// except BLOCK and those of the specification part.
 pub fn parse_declarations(source: Prescanned) -> Tree {
-    parse_as_far_as(ParsedStatements::Declarations, source)
+    parse_selected(ParsedStatements::Declarations, source)
 }
 
-fn parse_as_far_as(extent: ParsedStatements, source: Prescanned) -> Tree {
+fn parse_selected(extent: ParsedStatements, source: Prescanned) -> Tree {
     let context = ParseContext::new(&source, extent);
     let statements = source.statements.iter().map(|logical| statement(&context, logical)).collect();
     let names = context.names.into_inner();
@@ -66,14 +66,14 @@ pub fn nest(source: Prescanned, statements: IndexVec<StatementId, Statement>, na
         construct_of: IndexVec::with_capacity(count),
         unit_of: IndexVec::with_capacity(count),
         names,
-        unbalanced: Vec::new(),
+        nesting_errors: Vec::new(),
         source,
     };
-    let mut builder = Builder {
+    let mut builder = TreeBuilder {
         tree,
-        units: Vec::new(),
-        open: Vec::new(),
-        forgiven: [0; END_KINDS],
+        open_units: Vec::new(),
+        open_constructs: Vec::new(),
+        tolerated_ends: [0; END_KIND_COUNT],
         namelists: FxHashSet::default(),
     };
     for id in builder.tree.statements.indices() {
@@ -82,50 +82,50 @@ pub fn nest(source: Prescanned, statements: IndexVec<StatementId, Statement>, na
     builder.close_all(builder.tree.statements.next_idx());
     if builder.tree.source.is_fypp {
         // A construct that differs between preprocessor branches has several headers or ends.
-        builder.tree.unbalanced.clear();
+        builder.tree.nesting_errors.clear();
     }
-    builder.tree.unbalanced.sort_by_key(|(span, _)| *span);
+    builder.tree.nesting_errors.sort_by_key(|(span, _)| *span);
     builder.tree
 }
 
-/// Number of kinds in [`EndOf`], of which `Team` is the last.
-const END_KINDS: usize = EndOf::Team as usize + 1;
+/// Number of kinds in [`EndKind`], of which `Team` is the last.
+const END_KIND_COUNT: usize = EndKind::Team as usize + 1;
 
 /// The tree under construction, with its open units and constructs.
-pub(super) struct Builder {
+pub(super) struct TreeBuilder {
     pub(super) tree: Tree,
     /// Open units, outermost first.
-    pub(in crate::nesting) units: Vec<OpenUnit>,
+    pub(in crate::nesting) open_units: Vec<OpenUnit>,
     /// Open constructs of all open units, outermost first.
-    pub(super) open: Vec<ConstructId>,
+    pub(super) open_constructs: Vec<ConstructId>,
     /// For each kind of END, the number of unparsed statements that may have opened a matching construct or unit. That
-    /// many surplus END statements are not reported. The array is indexed by [`EndOf`].
-    forgiven: [u32; END_KINDS],
+    /// many surplus END statements are not reported. The array is indexed by [`EndKind`].
+    tolerated_ends: [u32; END_KIND_COUNT],
     /// The names of the namelist groups declared so far.
     namelists: FxHashSet<Name>,
 }
 
-impl Builder {
+impl TreeBuilder {
     /// Adds the next statement.
     fn add(&mut self, id: StatementId) {
-        self.note_namelists(id);
+        self.record_namelists(id);
         match block_role(&self.tree, id) {
-            BlockRole::Plain => self.plain(id),
-            BlockRole::Stray => self.belong(id),
-            BlockRole::Suspect(end_kind) => {
-                self.forgiven[end_kind as usize] += 1;
-                self.belong(id);
+            BlockRole::Plain => self.add_plain(id),
+            BlockRole::Stray => self.assign_to_innermost(id),
+            BlockRole::MayOpen(end_kind) => {
+                self.tolerated_ends[end_kind as usize] += 1;
+                self.assign_to_innermost(id);
             }
             BlockRole::Opens(kind) => self.open_construct(id, kind),
             BlockRole::Continues(kind, keywords) => self.add_header(id, kind, keywords),
-            BlockRole::Contains => self.contains(id),
+            BlockRole::Contains => self.add_contains(id),
             BlockRole::Ends(None) => self.end_of_unit(id, None),
             BlockRole::Ends(Some(end_kind)) => match construct_kinds(end_kind) {
                 [] => self.end_of_unit(id, Some(end_kind)),
                 kinds => self.end_of_construct(id, end_kind, kinds),
             },
             BlockRole::Procedure(kind) => self.open_procedure(id, kind),
-            BlockRole::ProcedureNames { module } => self.procedure_names(id, module),
+            BlockRole::ProcedureNames { has_module_keyword: module } => self.add_procedure_names(id, module),
             BlockRole::Unit(kind) => self.open_outermost(id, kind),
             BlockRole::Template => self.open_template(id),
         }
@@ -134,7 +134,7 @@ impl Builder {
 
     /// Records the groups of a NAMELIST statement. A later `type group` is then the DEC output statement TYPE, and not
     /// a type definition.
-    fn note_namelists(&mut self, id: StatementId) {
+    fn record_namelists(&mut self, id: StatementId) {
         let statement = &mut self.tree.statements[id];
         if let StatementKind::Namelist(groups) = &statement.kind {
             self.namelists.extend(groups.iter().filter_map(|group| group.name).map(|name| name.name));
@@ -144,37 +144,37 @@ impl Builder {
             && parameters.is_empty()
             && self.namelists.contains(&name.name)
         {
-            statement.kind = type_output_of(*name);
+            statement.kind = namelist_type_output(*name);
         }
     }
 
     /// Assigns a statement to the innermost open unit and construct.
-    pub(super) fn belong(&mut self, id: StatementId) {
+    pub(super) fn assign_to_innermost(&mut self, id: StatementId) {
         debug_assert_eq!(self.tree.unit_of.next_idx(), id, "every statement belongs once, in order");
-        let construct = self.innermost();
+        let construct = self.innermost_construct();
         self.tree.construct_of.push(construct);
-        self.tree.unit_of.push(self.units.last().map(|unit| unit.id));
+        self.tree.unit_of.push(self.open_units.last().map(|unit| unit.id));
     }
 
     /// Records a statement that neither opens nor ends a block. Outside all units, it begins a main program without
     /// PROGRAM.
-    fn plain(&mut self, id: StatementId) {
+    fn add_plain(&mut self, id: StatementId) {
         self.ensure_unit(id);
-        self.take_back_declaration(id);
+        self.reject_late_declaration(id);
         let executable = is_executable(&self.tree.statements[id].kind);
-        if let Some(unit) = self.units.last_mut() {
-            unit.executes |= executable;
+        if let Some(unit) = self.open_units.last_mut() {
+            unit.has_executable |= executable;
         }
-        self.belong(id);
+        self.assign_to_innermost(id);
     }
 
     /// Marks a declaration whose type was taken for a macro, such as `helper x`, as unparsed if it follows executable
     /// statements.
-    fn take_back_declaration(&mut self, id: StatementId) {
+    fn reject_late_declaration(&mut self, id: StatementId) {
         let StatementKind::TypeDeclaration(declaration) = &self.tree.statements[id].kind else { return };
         let TypeSpecKind::Macro(name, _) = &declaration.type_spec.kind else { return };
-        let executes = self.units.last().is_some_and(|unit| unit.executes);
-        let in_block = self.innermost().is_some_and(|construct| self.kind(construct) == ConstructKind::Block);
+        let executes = self.open_units.last().is_some_and(|unit| unit.has_executable);
+        let in_block = self.innermost_construct().is_some_and(|construct| self.kind(construct) == ConstructKind::Block);
         let logical = self.tree.source.statements.get(id.index());
         if executes && !in_block && logical.is_some_and(|logical| !has_double_colon(self.tree.source.text(logical))) {
             let text = format!("Expected a statement at '{}', which is not a keyword", self.tree.names.text(name.name));
@@ -183,14 +183,14 @@ impl Builder {
     }
 
     /// Returns the innermost open construct of the innermost unit.
-    pub(super) fn innermost(&self) -> Option<ConstructId> {
-        self.own_constructs().last().copied()
+    pub(super) fn innermost_construct(&self) -> Option<ConstructId> {
+        self.unit_constructs().last().copied()
     }
 
     /// Returns the open constructs of the innermost unit.
-    fn own_constructs(&self) -> &[ConstructId] {
-        let base = self.units.last().map_or(0, |unit| unit.base);
-        self.open.get(base..).unwrap_or_default()
+    fn unit_constructs(&self) -> &[ConstructId] {
+        let base = self.open_units.last().map_or(0, |unit| unit.outer_construct_count);
+        self.open_constructs.get(base..).unwrap_or_default()
     }
 
     pub(super) fn kind(&self, id: ConstructId) -> ConstructKind {
@@ -199,72 +199,72 @@ impl Builder {
 
     fn open_construct(&mut self, id: StatementId, kind: ConstructKind) {
         let unit = self.ensure_unit(id);
-        let parent = self.innermost();
+        let parent = self.innermost_construct();
         let construct = self.tree.constructs.next_idx();
         self.tree.constructs.push(Construct { kind, headers: vec![id], end: None, last: id, parent, unit });
-        self.open.push(construct);
+        self.open_constructs.push(construct);
         let label = loop_label(&self.tree.statements[id]);
         let name = construct_name(&self.tree, construct);
-        if let Some(open_unit) = self.units.last_mut() {
-            open_unit.opened(kind, label, name);
-            open_unit.executes |= is_executable(&self.tree.statements[id].kind);
+        if let Some(open_unit) = self.open_units.last_mut() {
+            open_unit.record_opened(kind, label, name);
+            open_unit.has_executable |= is_executable(&self.tree.statements[id].kind);
         }
-        self.belong(id);
+        self.assign_to_innermost(id);
     }
 
     /// Takes the innermost construct off the stack; `last` is the last statement that belongs to it.
     fn close_construct(&mut self, end: Option<StatementId>, last: StatementId) {
-        let Some(id) = self.open.pop() else { return };
+        let Some(id) = self.open_constructs.pop() else { return };
         let construct = &mut self.tree.constructs[id];
         construct.end = end;
         construct.last = last.max(construct.last);
         let kind = construct.kind;
         let label = loop_label(&self.tree.statements[self.opening(id)]);
         let name = construct_name(&self.tree, id);
-        if let Some(unit) = self.units.last_mut() {
-            unit.closed(kind, label, name);
+        if let Some(unit) = self.open_units.last_mut() {
+            unit.record_closed(kind, label, name);
         }
     }
 
     /// Closes the innermost construct before statement `before`, and reports its missing end.
     pub(super) fn close_unended(&mut self, before: StatementId) {
-        let Some(&id) = self.open.last() else { return };
+        let Some(&id) = self.open_constructs.last() else { return };
         let opening = self.opening(id);
         let description = construct_text(&self.tree, id);
         let text = match loop_label(&self.tree.statements[opening]) {
             Some(label) => format!("{description} has no statement with label {label}"),
-            None => format!("{description} has no {}", end_text(end_of(self.kind(id)))),
+            None => format!("{description} has no {}", end_text(end_kind(self.kind(id)))),
         };
-        self.note_at(opening, text);
-        self.close_construct(None, before_it(before));
+        self.report_unbalanced(opening, text);
+        self.close_construct(None, previous_statement(before));
     }
 
     /// Reports F006 at a statement, unless the statement could not be parsed and so has its own finding.
-    pub(super) fn note_at(&mut self, id: StatementId, text: String) {
+    pub(super) fn report_unbalanced(&mut self, id: StatementId, text: String) {
         let statement = &self.tree.statements[id];
         if !matches!(statement.kind, StatementKind::Unparsed(_)) {
-            self.tree.unbalanced.push((statement.span, text));
+            self.tree.nesting_errors.push((statement.span, text));
         }
     }
 
     /// Reports an END or a header such as ELSE that has no matching opening statement, unless an earlier unparsed
     /// statement may have been that opening statement.
-    pub(super) fn note_surplus(&mut self, id: StatementId, end_kind: EndOf, text: String) {
-        match &mut self.forgiven[end_kind as usize] {
-            0 => self.note_at(id, text),
+    pub(super) fn report_surplus(&mut self, id: StatementId, end_kind: EndKind, text: String) {
+        match &mut self.tolerated_ends[end_kind as usize] {
+            0 => self.report_unbalanced(id, text),
             suspects => *suspects -= 1,
         }
     }
 
     /// Handles END IF and similar statements.
-    fn end_of_construct(&mut self, id: StatementId, end_kind: EndOf, kinds: &[ConstructKind]) {
+    fn end_of_construct(&mut self, id: StatementId, end_kind: EndKind, kinds: &[ConstructKind]) {
         self.leave_interface_body(id, end_kind);
         let Some(construct) = self.unwind_to(id, kinds) else {
-            self.note_surplus(id, end_kind, format!("{} without its opening statement", end_text(end_kind)));
-            return self.belong(id);
+            self.report_surplus(id, end_kind, format!("{} without its opening statement", end_text(end_kind)));
+            return self.assign_to_innermost(id);
         };
-        self.compare_names(id, construct, end_kind);
-        self.belong(id);
+        self.check_end_name(id, construct, end_kind);
+        self.assign_to_innermost(id);
         self.close_construct(Some(id), id);
     }
 
@@ -274,22 +274,22 @@ impl Builder {
         match self.unwind_to(id, &[kind]) {
             Some(construct) => self.tree.constructs[construct].headers.push(id),
             // One unparsed statement explains any number of ELSE and CASE statements.
-            None if self.forgiven[end_of(kind) as usize] > 0 => {}
-            None => self.note_at(id, format!("{keywords} without its opening statement")),
+            None if self.tolerated_ends[end_kind(kind) as usize] > 0 => {}
+            None => self.report_unbalanced(id, format!("{keywords} without its opening statement")),
         }
-        self.belong(id);
+        self.assign_to_innermost(id);
     }
 
     /// Returns the innermost open construct that the statement `id` can end or continue, after closing the constructs
     /// nested in it. Does nothing if no such construct is open.
     fn unwind_to(&mut self, id: StatementId, kinds: &[ConstructKind]) -> Option<ConstructId> {
-        let unit = self.units.last()?;
+        let unit = self.open_units.last()?;
         let statement = &self.tree.statements[id];
         let ends_labelled = statement.label.is_some_and(|label| unit.has_label(label));
-        if !ends_labelled && !kinds.iter().any(|kind| unit.has(*kind)) {
+        if !ends_labelled && !kinds.iter().any(|kind| unit.has_construct(*kind)) {
             return None;
         }
-        let open_constructs = self.own_constructs();
+        let open_constructs = self.unit_constructs();
         let is_match = |construct: ConstructId| {
             let label = loop_label(&self.tree.statements[self.opening(construct)]);
             kinds.contains(&self.kind(construct)) && (label.is_none() || label == statement.label)
@@ -307,7 +307,7 @@ impl Builder {
         for _ in target_index + 1..open_constructs.len() {
             self.close_unended(id);
         }
-        self.innermost()
+        self.innermost_construct()
     }
 
     /// Returns the statement that opens a construct.
@@ -318,8 +318,8 @@ impl Builder {
     /// Ends the labelled DO loops that terminate at the statement `id`. Several loops may share a terminal statement.
     fn end_labelled_loops(&mut self, id: StatementId) {
         let Some(label) = self.tree.statements[id].label else { return };
-        while self.units.last().is_some_and(|unit| unit.has_label(label)) {
-            let Some(construct) = self.innermost() else { return };
+        while self.open_units.last().is_some_and(|unit| unit.has_label(label)) {
+            let Some(construct) = self.innermost_construct() else { return };
             let opening = self.opening(construct);
             if opening == id {
                 return;
@@ -333,18 +333,21 @@ impl Builder {
     }
 
     /// Reports an END whose name differs from that of the construct.
-    fn compare_names(&mut self, id: StatementId, construct: ConstructId, end_kind: EndOf) {
+    fn check_end_name(&mut self, id: StatementId, construct: ConstructId, end_kind: EndKind) {
         let Some(name) = end_name(&self.tree.statements[id]) else { return };
-        if end_kind == EndOf::Interface || construct_name(&self.tree, construct) == Some(name) {
+        if end_kind == EndKind::Interface || construct_name(&self.tree, construct) == Some(name) {
             return;
         }
         let name = self.tree.names.text(name).to_owned();
-        self.note_at(id, format!("{} '{name}' ends {}", end_text(end_kind), construct_text(&self.tree, construct)));
+        self.report_unbalanced(
+            id,
+            format!("{} '{name}' ends {}", end_text(end_kind), construct_text(&self.tree, construct)),
+        );
     }
 
     /// Returns the unit that `id` belongs to. Opens a main program without PROGRAM if no unit is open.
     pub(super) fn ensure_unit(&mut self, id: StatementId) -> UnitId {
-        match self.units.last() {
+        match self.open_units.last() {
             Some(unit) => unit.id,
             None => self.open_implicit_main(id),
         }
@@ -352,7 +355,7 @@ impl Builder {
 }
 
 /// Returns the statement before `id`, or `id` itself if it is the first statement.
-pub(super) fn before_it(id: StatementId) -> StatementId {
+pub(super) fn previous_statement(id: StatementId) -> StatementId {
     StatementId::from_raw(id.raw().saturating_sub(1))
 }
 

@@ -34,14 +34,15 @@ struct DeclarationNames {
 }
 
 /// A later copy of a declaration, which has not been parsed yet.
-type Deferred = (StatementId, Rc<DeclarationNames>);
+type DeferredDeclaration = (StatementId, Rc<DeclarationNames>);
 
 /// Like [`parse`](super::parse()), but omits the repeated declarations from included files that a procedure does not
 /// use. Every name that a remaining statement mentions keeps its meaning.
 pub fn parse_without_unused_declarations(source: Prescanned) -> Tree {
     let (mut tree, deferred) = parse_first_copies(source);
     let by_unit = deferred.chunk_by(|(previous, _), (next, _)| tree.unit_of[*previous] == tree.unit_of[*next]);
-    let needed_statements: Vec<StatementId> = by_unit.flat_map(|deferred| needed(&tree, deferred)).collect();
+    let needed_statements: Vec<StatementId> =
+        by_unit.flat_map(|deferred| needed_declarations(&tree, deferred)).collect();
     let context = ParseContext::new(&tree.source, ParsedStatements::All);
     context.names.replace(std::mem::take(&mut tree.names));
     for id in needed_statements {
@@ -52,12 +53,12 @@ pub fn parse_without_unused_declarations(source: Prescanned) -> Tree {
 }
 
 /// Returns a tree without the later copies of included declarations, and these copies in order.
-fn parse_first_copies(source: Prescanned) -> (Tree, Vec<Deferred>) {
+fn parse_first_copies(source: Prescanned) -> (Tree, Vec<DeferredDeclaration>) {
     let context = ParseContext::new(&source, ParsedStatements::All);
     let (mut statements, mut deferred) = (IndexVec::with_capacity(source.statements.len()), Vec::new());
     let mut names_by_text: FxHashMap<&[u8], Rc<DeclarationNames>> = FxHashMap::default();
     for logical in &source.statements {
-        let included = (!source.texts.in_root(logical.span)).then(|| source.text(logical));
+        let included = (!source.texts.is_in_root(logical.span)).then(|| source.text(logical));
         if let Some(names) = included.and_then(|text| names_by_text.get(text)) {
             let kind = StatementKind::Common(Vec::new());
             let empty = Statement { kind, span: logical.span, label: logical.label, construct_name: None };
@@ -97,7 +98,7 @@ fn declared_names(kind: &StatementKind, text: &[u8]) -> Option<Vec<Name>> {
 }
 
 /// Returns those deferred declarations of one unit that must be parsed.
-fn needed(tree: &Tree, deferred: &[Deferred]) -> Vec<StatementId> {
+fn needed_declarations(tree: &Tree, deferred: &[DeferredDeclaration]) -> Vec<StatementId> {
     let Some(mut live_names) = tree.unit_of[deferred[0].0].and_then(|unit| used_names(tree, unit)) else {
         return deferred.iter().map(|&(id, _)| id).collect();
     };
@@ -176,7 +177,7 @@ impl<'t> StatementVisitor<'t> for NameCollector<'t> {
         walk_statement(self, &action.kind);
     }
 
-    fn not_understood(&mut self) {
+    fn unparsed_statement(&mut self) {
         self.is_complete = false;
     }
 }
@@ -195,7 +196,7 @@ mod tests {
     /// Returns the lines of [`HEADER`] that are omitted when a second procedure with this body includes it.
     fn omitted_lines(body: &str) -> Vec<u32> {
         let text = format!("subroutine s\ninclude 'h'\nend\nsubroutine t\ninclude 'h'\n{body}\nend\n");
-        let options = PrescanOptions { read: Arc::new(|_: &Path| Ok(HEADER.into())), ..PrescanOptions::default() };
+        let options = PrescanOptions { read_file: Arc::new(|_: &Path| Ok(HEADER.into())), ..PrescanOptions::default() };
         let tree = parse_without_unused_declarations(prescan("a.f90", text.into_bytes(), &options));
         let omitted = tree.statements.iter().filter(|statement| statement.kind == StatementKind::Common(Vec::new()));
         omitted.map(|statement| tree.source.texts.locate(statement.span).1.line).collect()

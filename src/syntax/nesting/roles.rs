@@ -3,7 +3,7 @@
 //! Entry point: [`block_role`]. An unparsed statement is classified by its first words, so that the nesting around it
 //! stays correct.
 
-use crate::ast::statement::{EndOf, StatementKind};
+use crate::ast::statement::{EndKind, StatementKind};
 use crate::ast::tree::{ConstructKind, StatementId, Tree, UnitKind};
 use crate::parse::end::end_ahead;
 use crate::parse::lexical::{Input, ParseContext, ParsedStatements, keyword, word_length};
@@ -17,21 +17,21 @@ pub(super) enum BlockRole {
     /// may appear anywhere.
     Stray,
     /// An unparsed statement that may open a construct or unit. The value is the kind of END that would close it.
-    Suspect(EndOf),
+    MayOpen(EndKind),
     Opens(ConstructKind),
     /// A statement such as ELSE or CASE that continues a construct of this kind, with the statement's keywords.
     Continues(ConstructKind, &'static str),
     /// CONTAINS, of a type or a unit.
     Contains,
     /// An END statement.
-    Ends(Option<EndOf>),
+    Ends(Option<EndKind>),
     /// SUBROUTINE or FUNCTION.
     Procedure(UnitKind),
     /// `module procedure name` or `procedure names`. In an interface block it lists procedures. Elsewhere it opens a
     /// separate module procedure.
     ProcedureNames {
         /// Whether the statement begins with MODULE.
-        module: bool,
+        has_module_keyword: bool,
     },
     /// PROGRAM, MODULE, SUBMODULE, BLOCK DATA.
     Unit(UnitKind),
@@ -48,14 +48,16 @@ pub(super) fn block_role(tree: &Tree, id: StatementId) -> BlockRole {
         StatementKind::Template { .. } => BlockRole::Template,
         StatementKind::Subroutine(_) => BlockRole::Procedure(UnitKind::Subroutine),
         StatementKind::Function(_) => BlockRole::Procedure(UnitKind::Function),
-        StatementKind::ModuleProcedure { module, .. } => BlockRole::ProcedureNames { module: *module },
+        StatementKind::ModuleProcedure { has_module_keyword: module, .. } => {
+            BlockRole::ProcedureNames { has_module_keyword: *module }
+        }
         StatementKind::TypeBoundProcedure { interface: None, attributes, bindings }
             if attributes.is_empty() && bindings.iter().all(|binding| binding.target.is_none()) =>
         {
-            BlockRole::ProcedureNames { module: false }
+            BlockRole::ProcedureNames { has_module_keyword: false }
         }
         StatementKind::Contains => BlockRole::Contains,
-        StatementKind::End { of: end_kind, .. } => BlockRole::Ends(*end_kind),
+        StatementKind::End { kind: end_kind, .. } => BlockRole::Ends(*end_kind),
         StatementKind::Interface { .. } => BlockRole::Opens(ConstructKind::Interface),
         StatementKind::DerivedType { .. } => BlockRole::Opens(ConstructKind::DerivedType),
         StatementKind::Enum { .. } | StatementKind::EnumerationType { .. } => BlockRole::Opens(ConstructKind::Enum),
@@ -80,7 +82,7 @@ pub(super) fn block_role(tree: &Tree, id: StatementId) -> BlockRole {
         StatementKind::Critical(_) => BlockRole::Opens(ConstructKind::Critical),
         StatementKind::ChangeTeam { .. } => BlockRole::Opens(ConstructKind::ChangeTeam),
         StatementKind::MacroStatement(_) => BlockRole::Stray,
-        StatementKind::Unparsed(_) => guess(tree, id),
+        StatementKind::Unparsed(_) => guess_role(tree, id),
         StatementKind::Entry { .. }
         | StatementKind::Use { .. }
         | StatementKind::Import { .. }
@@ -130,58 +132,58 @@ pub(super) fn block_role(tree: &Tree, id: StatementId) -> BlockRole {
 }
 
 /// Returns the kinds of construct that this kind of END can close. The list is empty if it closes a program unit.
-pub(super) fn construct_kinds(end_kind: EndOf) -> &'static [ConstructKind] {
+pub(super) fn construct_kinds(end_kind: EndKind) -> &'static [ConstructKind] {
     match end_kind {
-        EndOf::Program
-        | EndOf::Module
-        | EndOf::Submodule
-        | EndOf::BlockData
-        | EndOf::Template
-        | EndOf::Requirement
-        | EndOf::Subroutine
-        | EndOf::Function
-        | EndOf::Procedure => &[],
-        EndOf::Interface => &[ConstructKind::Interface],
-        EndOf::Type => &[ConstructKind::DerivedType],
-        EndOf::Enum | EndOf::EnumerationType => &[ConstructKind::Enum],
-        EndOf::Structure => &[ConstructKind::Structure],
-        EndOf::Union => &[ConstructKind::Union],
-        EndOf::Map => &[ConstructKind::Map],
-        EndOf::If => &[ConstructKind::If],
-        EndOf::Do => &[ConstructKind::Do],
-        EndOf::Select => &[ConstructKind::SelectCase, ConstructKind::SelectType, ConstructKind::SelectRank],
-        EndOf::Where => &[ConstructKind::Where],
-        EndOf::Forall => &[ConstructKind::Forall],
-        EndOf::Associate => &[ConstructKind::Associate],
-        EndOf::Block => &[ConstructKind::Block],
-        EndOf::Critical => &[ConstructKind::Critical],
-        EndOf::Team => &[ConstructKind::ChangeTeam],
+        EndKind::Program
+        | EndKind::Module
+        | EndKind::Submodule
+        | EndKind::BlockData
+        | EndKind::Template
+        | EndKind::Requirement
+        | EndKind::Subroutine
+        | EndKind::Function
+        | EndKind::Procedure => &[],
+        EndKind::Interface => &[ConstructKind::Interface],
+        EndKind::Type => &[ConstructKind::DerivedType],
+        EndKind::Enum | EndKind::EnumerationType => &[ConstructKind::Enum],
+        EndKind::Structure => &[ConstructKind::Structure],
+        EndKind::Union => &[ConstructKind::Union],
+        EndKind::Map => &[ConstructKind::Map],
+        EndKind::If => &[ConstructKind::If],
+        EndKind::Do => &[ConstructKind::Do],
+        EndKind::Select => &[ConstructKind::SelectCase, ConstructKind::SelectType, ConstructKind::SelectRank],
+        EndKind::Where => &[ConstructKind::Where],
+        EndKind::Forall => &[ConstructKind::Forall],
+        EndKind::Associate => &[ConstructKind::Associate],
+        EndKind::Block => &[ConstructKind::Block],
+        EndKind::Critical => &[ConstructKind::Critical],
+        EndKind::Team => &[ConstructKind::ChangeTeam],
     }
 }
 
 /// Returns the kind of END that a construct needs.
-pub(super) fn end_of(kind: ConstructKind) -> EndOf {
+pub(super) fn end_kind(kind: ConstructKind) -> EndKind {
     match kind {
-        ConstructKind::Associate => EndOf::Associate,
-        ConstructKind::Block => EndOf::Block,
-        ConstructKind::ChangeTeam => EndOf::Team,
-        ConstructKind::Critical => EndOf::Critical,
-        ConstructKind::DerivedType => EndOf::Type,
-        ConstructKind::Do => EndOf::Do,
-        ConstructKind::Enum => EndOf::Enum,
-        ConstructKind::Forall => EndOf::Forall,
-        ConstructKind::If => EndOf::If,
-        ConstructKind::Interface => EndOf::Interface,
-        ConstructKind::Map => EndOf::Map,
-        ConstructKind::SelectCase | ConstructKind::SelectRank | ConstructKind::SelectType => EndOf::Select,
-        ConstructKind::Structure => EndOf::Structure,
-        ConstructKind::Union => EndOf::Union,
-        ConstructKind::Where => EndOf::Where,
+        ConstructKind::Associate => EndKind::Associate,
+        ConstructKind::Block => EndKind::Block,
+        ConstructKind::ChangeTeam => EndKind::Team,
+        ConstructKind::Critical => EndKind::Critical,
+        ConstructKind::DerivedType => EndKind::Type,
+        ConstructKind::Do => EndKind::Do,
+        ConstructKind::Enum => EndKind::Enum,
+        ConstructKind::Forall => EndKind::Forall,
+        ConstructKind::If => EndKind::If,
+        ConstructKind::Interface => EndKind::Interface,
+        ConstructKind::Map => EndKind::Map,
+        ConstructKind::SelectCase | ConstructKind::SelectRank | ConstructKind::SelectType => EndKind::Select,
+        ConstructKind::Structure => EndKind::Structure,
+        ConstructKind::Union => EndKind::Union,
+        ConstructKind::Where => EndKind::Where,
     }
 }
 
 /// Guesses the role of an unparsed statement.
-fn guess(tree: &Tree, id: StatementId) -> BlockRole {
+fn guess_role(tree: &Tree, id: StatementId) -> BlockRole {
     let Some(logical) = tree.source.statements.get(id.index()) else { return BlockRole::Stray };
     let cx = ParseContext::new(&tree.source, ParsedStatements::All);
     cx.begin_logical_statement(logical);
@@ -192,7 +194,7 @@ fn guess(tree: &Tree, id: StatementId) -> BlockRole {
     let begins = |words| keyword(&cx, words, text).is_ok();
     match text.first() {
         Some(b'i') if begins("if") && text.ends_with(b"then") => BlockRole::Opens(ConstructKind::If),
-        Some(b'd') if begins("do") => guess_loop(&text[2..]),
+        Some(b'd') if begins("do") => guess_loop_role(&text[2..]),
         Some(b's') if begins("select case") => BlockRole::Opens(ConstructKind::SelectCase),
         Some(b's') if begins("select type") => BlockRole::Opens(ConstructKind::SelectType),
         Some(b's') if begins("select rank") => BlockRole::Opens(ConstructKind::SelectRank),
@@ -207,9 +209,9 @@ fn guess(tree: &Tree, id: StatementId) -> BlockRole {
         Some(b'p') if begins("program") => BlockRole::Unit(UnitKind::MainProgram),
         Some(b's') if begins("subroutine") => BlockRole::Procedure(UnitKind::Subroutine),
         Some(b'f') if begins("function") => BlockRole::Procedure(UnitKind::Function),
-        Some(b'i') if begins("if") => BlockRole::Suspect(EndOf::If),
-        Some(b'w') if begins("where") => BlockRole::Suspect(EndOf::Where),
-        Some(b'f') if begins("forall") => BlockRole::Suspect(EndOf::Forall),
+        Some(b'i') if begins("if") => BlockRole::MayOpen(EndKind::If),
+        Some(b'w') if begins("where") => BlockRole::MayOpen(EndKind::Where),
+        Some(b'f') if begins("forall") => BlockRole::MayOpen(EndKind::Forall),
         Some(b'c') if begins("change team") => BlockRole::Opens(ConstructKind::ChangeTeam),
         Some(b's') if begins("structure") => BlockRole::Opens(ConstructKind::Structure),
         _ if has_word(text, b"function ") => BlockRole::Procedure(UnitKind::Function),
@@ -228,13 +230,13 @@ fn has_word(text: Input<'_>, word: &[u8]) -> bool {
 
 /// Guesses the role of an unparsed DO statement from the text after its keyword. The terminal label of a labelled loop
 /// is then unknown.
-fn guess_loop(rest: Input<'_>) -> BlockRole {
+fn guess_loop_role(rest: Input<'_>) -> BlockRole {
     let rest = rest.strip_prefix(b" ").unwrap_or(rest);
     let labelled = rest.first().is_some_and(u8::is_ascii_digit);
     let controlled = rest.contains(&b'=') || rest.starts_with(b"while") || rest.starts_with(b"concurrent");
     match (labelled, controlled) {
         (false, true) => BlockRole::Opens(ConstructKind::Do),
-        _ => BlockRole::Suspect(EndOf::Do),
+        _ => BlockRole::MayOpen(EndKind::Do),
     }
 }
 

@@ -33,7 +33,7 @@ fn outline(tree: &Tree) -> String {
         let _ = construct.parent.map(|parent| write!(text, " in {parent:?}"));
         text.push('\n');
     }
-    for (span, note) in &tree.unbalanced {
+    for (span, note) in &tree.nesting_errors {
         let _ = writeln!(text, "{}: {note}", tree.source.texts.locate(*span).1.line);
     }
     text
@@ -196,7 +196,7 @@ Interface 9-13
 ";
     let tree = tree(FormChoice::Free, text);
     assert_eq!(outline(&tree), expected);
-    let names = |kind: &StatementKind| matches!(kind, StatementKind::ModuleProcedure { module: false, .. });
+    let names = |kind: &StatementKind| matches!(kind, StatementKind::ModuleProcedure { has_module_keyword: false, .. });
     assert_eq!(tree.statements.iter().filter(|statement| names(&statement.kind)).count(), 2);
 }
 
@@ -350,7 +350,7 @@ fn depth_costs_no_stack_and_little_time() {
     text.push_str("end do\n".repeat(depth).as_str());
     text.push_str("end\n");
     let tree = tree(FormChoice::Free, &text);
-    assert_eq!((tree.constructs.len(), tree.unbalanced.len()), (depth, depth));
+    assert_eq!((tree.constructs.len(), tree.nesting_errors.len()), (depth, depth));
     assert_eq!(tree.constructs[ConstructId::new(depth - 1)].parent, Some(ConstructId::new(depth - 2)));
 }
 

@@ -1,37 +1,37 @@
 //! The wording of messages about unbalanced constructs (F006). Keywords are in UPPER CASE and names in 'quotes'.
 
 use crate::ast::names::Name;
-use crate::ast::statement::{EndOf, StatementKind};
+use crate::ast::statement::{EndKind, StatementKind};
 use crate::ast::tree::{ConstructId, ConstructKind, Tree, UnitId, UnitKind};
 
 /// Returns the keywords for a kind of END statement, as shown in messages.
-pub(crate) fn end_text(end_kind: EndOf) -> &'static str {
+pub(crate) fn end_text(end_kind: EndKind) -> &'static str {
     match end_kind {
-        EndOf::Program => "END PROGRAM",
-        EndOf::Module => "END MODULE",
-        EndOf::Submodule => "END SUBMODULE",
-        EndOf::BlockData => "END BLOCK DATA",
-        EndOf::Template => "END TEMPLATE",
-        EndOf::Requirement => "END REQUIREMENT",
-        EndOf::Subroutine => "END SUBROUTINE",
-        EndOf::Function => "END FUNCTION",
-        EndOf::Procedure => "END PROCEDURE",
-        EndOf::Interface => "END INTERFACE",
-        EndOf::Type => "END TYPE",
-        EndOf::Enum => "END ENUM",
-        EndOf::EnumerationType => "END ENUMERATION TYPE",
-        EndOf::Structure => "END STRUCTURE",
-        EndOf::Union => "END UNION",
-        EndOf::Map => "END MAP",
-        EndOf::If => "END IF",
-        EndOf::Do => "END DO",
-        EndOf::Select => "END SELECT",
-        EndOf::Where => "END WHERE",
-        EndOf::Forall => "END FORALL",
-        EndOf::Associate => "END ASSOCIATE",
-        EndOf::Block => "END BLOCK",
-        EndOf::Critical => "END CRITICAL",
-        EndOf::Team => "END TEAM",
+        EndKind::Program => "END PROGRAM",
+        EndKind::Module => "END MODULE",
+        EndKind::Submodule => "END SUBMODULE",
+        EndKind::BlockData => "END BLOCK DATA",
+        EndKind::Template => "END TEMPLATE",
+        EndKind::Requirement => "END REQUIREMENT",
+        EndKind::Subroutine => "END SUBROUTINE",
+        EndKind::Function => "END FUNCTION",
+        EndKind::Procedure => "END PROCEDURE",
+        EndKind::Interface => "END INTERFACE",
+        EndKind::Type => "END TYPE",
+        EndKind::Enum => "END ENUM",
+        EndKind::EnumerationType => "END ENUMERATION TYPE",
+        EndKind::Structure => "END STRUCTURE",
+        EndKind::Union => "END UNION",
+        EndKind::Map => "END MAP",
+        EndKind::If => "END IF",
+        EndKind::Do => "END DO",
+        EndKind::Select => "END SELECT",
+        EndKind::Where => "END WHERE",
+        EndKind::Forall => "END FORALL",
+        EndKind::Associate => "END ASSOCIATE",
+        EndKind::Block => "END BLOCK",
+        EndKind::Critical => "END CRITICAL",
+        EndKind::Team => "END TEAM",
     }
 }
 
@@ -86,7 +86,7 @@ pub(crate) fn unit_text(tree: &Tree, id: UnitId) -> String {
         UnitKind::Module => "MODULE",
         UnitKind::Submodule => "SUBMODULE",
         UnitKind::BlockData => "BLOCK DATA",
-        UnitKind::Template if matches!(opening, Some(StatementKind::Template { requirement: true, .. })) => {
+        UnitKind::Template if matches!(opening, Some(StatementKind::Template { is_requirement: true, .. })) => {
             "REQUIREMENT"
         }
         UnitKind::Template => "TEMPLATE",

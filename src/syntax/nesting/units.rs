@@ -3,72 +3,79 @@
 use rustc_hash::FxHashMap;
 
 use super::unbalanced::{end_text, unit_text};
-use super::{Builder, before_it, end_name};
+use super::{TreeBuilder, end_name, previous_statement};
 use crate::ast::names::Name;
-use crate::ast::statement::{EndOf, StatementKind};
+use crate::ast::statement::{EndKind, StatementKind};
 use crate::ast::tree::{ConstructKind, StatementId, Unit, UnitId, UnitKind};
 
 /// Number of kinds in [`ConstructKind`], of which `Where` is the last.
-const CONSTRUCT_KINDS: usize = ConstructKind::Where as usize + 1;
+const CONSTRUCT_KIND_COUNT: usize = ConstructKind::Where as usize + 1;
 
 /// A program unit whose END has not been reached yet.
 pub(super) struct OpenUnit {
     pub(super) id: UnitId,
     /// The number of open constructs outside the unit.
-    pub(super) base: usize,
+    pub(super) outer_construct_count: usize,
     /// Whether an executable statement has been seen in the unit.
-    pub(super) executes: bool,
+    pub(super) has_executable: bool,
     /// The number of open constructs of each kind in the unit, excluding labelled DO loops.
-    constructs: [u32; CONSTRUCT_KINDS],
+    construct_counts: [u32; CONSTRUCT_KIND_COUNT],
     /// The number of open labelled DO loops in the unit, by label.
-    labels: FxHashMap<u32, u32>,
+    label_counts: FxHashMap<u32, u32>,
     /// The number of open constructs in the unit, by construct name.
-    names: FxHashMap<Name, u32>,
+    name_counts: FxHashMap<Name, u32>,
 }
 
 impl OpenUnit {
     /// Returns whether a construct of this kind is open, ignoring labelled DO loops.
-    pub(super) fn has(&self, kind: ConstructKind) -> bool {
-        self.constructs[kind as usize] > 0
+    pub(super) fn has_construct(&self, kind: ConstructKind) -> bool {
+        self.construct_counts[kind as usize] > 0
     }
 
     pub(super) fn has_label(&self, label: u32) -> bool {
-        self.labels.get(&label).is_some_and(|open| *open > 0)
+        self.label_counts.get(&label).is_some_and(|open| *open > 0)
     }
 
     pub(super) fn has_name(&self, name: Name) -> bool {
-        self.names.get(&name).is_some_and(|open| *open > 0)
+        self.name_counts.get(&name).is_some_and(|open| *open > 0)
     }
 
-    pub(super) fn opened(&mut self, kind: ConstructKind, label: Option<u32>, name: Option<Name>) {
+    pub(super) fn record_opened(&mut self, kind: ConstructKind, label: Option<u32>, name: Option<Name>) {
         match label {
-            Some(label) => *self.labels.entry(label).or_default() += 1,
-            None => self.constructs[kind as usize] += 1,
+            Some(label) => *self.label_counts.entry(label).or_default() += 1,
+            None => self.construct_counts[kind as usize] += 1,
         }
         if let Some(name) = name {
-            *self.names.entry(name).or_default() += 1;
+            *self.name_counts.entry(name).or_default() += 1;
         }
     }
 
-    pub(super) fn closed(&mut self, kind: ConstructKind, label: Option<u32>, name: Option<Name>) {
-        let labelled = label.and_then(|label| self.labels.get_mut(&label));
-        let count = labelled.unwrap_or(&mut self.constructs[kind as usize]);
+    pub(super) fn record_closed(&mut self, kind: ConstructKind, label: Option<u32>, name: Option<Name>) {
+        let labelled = label.and_then(|label| self.label_counts.get_mut(&label));
+        let count = labelled.unwrap_or(&mut self.construct_counts[kind as usize]);
         *count = count.saturating_sub(1);
-        if let Some(open) = name.and_then(|name| self.names.get_mut(&name)) {
+        if let Some(open) = name.and_then(|name| self.name_counts.get_mut(&name)) {
             *open = open.saturating_sub(1);
         }
     }
 }
 
-impl Builder {
+impl TreeBuilder {
     fn open_unit(&mut self, kind: UnitKind, opening: Option<StatementId>, first: StatementId) -> UnitId {
         let id = self.tree.units.next_idx();
-        let parent = self.units.last().map(|unit| unit.id);
+        let parent = self.open_units.last().map(|unit| unit.id);
         self.tree.units.push(Unit { kind, opening, first, last: first, contains: None, parent });
-        let base = self.open.len();
-        let constructs = [0; CONSTRUCT_KINDS];
+        let base = self.open_constructs.len();
+        let constructs = [0; CONSTRUCT_KIND_COUNT];
         let (labels, names) = (FxHashMap::default(), FxHashMap::default());
-        self.units.push(OpenUnit { id, base, executes: false, constructs, labels, names });
+        self.open_units.push(OpenUnit {
+            id,
+            outer_construct_count: base,
+            has_executable: false,
+            construct_counts: constructs,
+            label_counts: labels,
+            name_counts: names,
+        });
         id
     }
 
@@ -81,7 +88,7 @@ impl Builder {
     pub(super) fn open_outermost(&mut self, id: StatementId, kind: UnitKind) {
         self.close_all(id);
         self.open_unit(kind, Some(id), id);
-        self.belong(id);
+        self.assign_to_innermost(id);
     }
 
     /// Opens a SUBROUTINE, a FUNCTION or a separate module procedure. Directly inside an interface block, it becomes an
@@ -89,13 +96,13 @@ impl Builder {
     /// and all open units are closed first.
     pub(super) fn open_procedure(&mut self, id: StatementId, kind: UnitKind) {
         let kind = loop {
-            match self.innermost() {
+            match self.innermost_construct() {
                 Some(construct) if self.kind(construct) == ConstructKind::Interface => break UnitKind::InterfaceBody,
                 Some(_) => {
                     self.take_contains_from_type();
                     self.close_unended(id);
                 }
-                None => match self.units.last() {
+                None => match self.open_units.last() {
                     // A REQUIREMENT contains the interfaces of its parameters.
                     Some(unit) if self.is_template_without_contains(unit.id) => break UnitKind::InterfaceBody,
                     Some(unit) if self.tree.units[unit.id].contains.is_none() => self.close_unit_unended(id),
@@ -104,22 +111,22 @@ impl Builder {
             }
         };
         self.open_unit(kind, Some(id), id);
-        self.belong(id);
+        self.assign_to_innermost(id);
     }
 
     /// Opens a TEMPLATE or REQUIREMENT, which is a unit inside the specification part of another unit.
     pub(super) fn open_template(&mut self, id: StatementId) {
-        while self.innermost().is_some() {
+        while self.innermost_construct().is_some() {
             self.close_unended(id);
         }
         self.open_unit(UnitKind::Template, Some(id), id);
-        self.belong(id);
+        self.assign_to_innermost(id);
     }
 
     /// Moves a CONTAINS statement to the enclosing unit when the type definition that received it turns out to lack END
     /// TYPE.
     fn take_contains_from_type(&mut self) {
-        let (Some(construct), Some(unit)) = (self.innermost(), self.units.last()) else { return };
+        let (Some(construct), Some(unit)) = (self.innermost_construct(), self.open_units.last()) else { return };
         let unit = &mut self.tree.units[unit.id];
         let construct = &mut self.tree.constructs[construct];
         if construct.kind == ConstructKind::DerivedType && unit.contains.is_none() && construct.headers.len() > 1 {
@@ -128,20 +135,21 @@ impl Builder {
     }
 
     /// Handles `module procedure …` and `procedure …`.
-    pub(super) fn procedure_names(&mut self, id: StatementId, module: bool) {
-        let in_interface = self.innermost().is_some_and(|construct| self.kind(construct) == ConstructKind::Interface);
+    pub(super) fn add_procedure_names(&mut self, id: StatementId, module: bool) {
+        let in_interface =
+            self.innermost_construct().is_some_and(|construct| self.kind(construct) == ConstructKind::Interface);
         let statement = &mut self.tree.statements[id];
         if in_interface && let StatementKind::TypeBoundProcedure { bindings, .. } = &statement.kind {
             let names = bindings.iter().map(|binding| binding.name).collect();
-            statement.kind = StatementKind::ModuleProcedure { module: false, names };
+            statement.kind = StatementKind::ModuleProcedure { has_module_keyword: false, names };
         }
         let single = matches!(&statement.kind, StatementKind::ModuleProcedure { names, .. } if names.len() == 1);
-        let in_contains = self.units.iter().any(|unit| self.tree.units[unit.id].contains.is_some());
+        let in_contains = self.open_units.iter().any(|unit| self.tree.units[unit.id].contains.is_some());
         if module && single && in_contains && !in_interface {
             return self.open_procedure(id, UnitKind::ModuleProcedure);
         }
         self.ensure_unit(id);
-        self.belong(id);
+        self.assign_to_innermost(id);
     }
 
     fn is_template_without_contains(&self, unit: UnitId) -> bool {
@@ -150,28 +158,30 @@ impl Builder {
     }
 
     /// Records a CONTAINS statement for the open type definition, or else for the unit.
-    pub(super) fn contains(&mut self, id: StatementId) {
+    pub(super) fn add_contains(&mut self, id: StatementId) {
         let unit = self.ensure_unit(id);
-        let in_type = self.innermost().filter(|construct| self.kind(*construct) == ConstructKind::DerivedType);
+        let in_type =
+            self.innermost_construct().filter(|construct| self.kind(*construct) == ConstructKind::DerivedType);
         if let Some(construct) = in_type
             && let headers = &mut self.tree.constructs[construct].headers
             && headers.len() == 1
         {
             headers.push(id);
-            return self.belong(id);
+            return self.assign_to_innermost(id);
         }
-        while self.innermost().is_some() {
+        while self.innermost_construct().is_some() {
             self.close_unended(id);
         }
         self.tree.units[unit].contains.get_or_insert(id);
-        self.belong(id);
+        self.assign_to_innermost(id);
     }
 
     /// Handles an END INTERFACE inside an interface body that lacks its own END, by closing that body.
-    pub(super) fn leave_interface_body(&mut self, id: StatementId, end_kind: EndOf) {
-        while end_kind == EndOf::Interface
-            && self.units.last().is_some_and(|unit| {
-                !unit.has(ConstructKind::Interface) && self.tree.units[unit.id].kind == UnitKind::InterfaceBody
+    pub(super) fn leave_interface_body(&mut self, id: StatementId, end_kind: EndKind) {
+        while end_kind == EndKind::Interface
+            && self.open_units.last().is_some_and(|unit| {
+                !unit.has_construct(ConstructKind::Interface)
+                    && self.tree.units[unit.id].kind == UnitKind::InterfaceBody
             })
         {
             self.close_unit_unended(id);
@@ -179,27 +189,30 @@ impl Builder {
     }
 
     /// Handles END, END SUBROUTINE and similar statements.
-    pub(super) fn end_of_unit(&mut self, id: StatementId, end_kind: Option<EndOf>) {
+    pub(super) fn end_of_unit(&mut self, id: StatementId, end_kind: Option<EndKind>) {
         let unit_index = match end_kind {
-            None => self.units.len().checked_sub(1),
-            Some(end_kind) => self.unit_that_ends(id, end_kind),
+            None => self.open_units.len().checked_sub(1),
+            Some(end_kind) => self.ended_unit(id, end_kind),
         };
         if let Some(unit_index) = unit_index {
-            while self.units.len() > unit_index + 1 {
+            while self.open_units.len() > unit_index + 1 {
                 self.close_unit_unended(id);
             }
-            self.compare_unit(id, end_kind);
-        } else if self.units.is_empty() && matches!(end_kind, None | Some(EndOf::Program)) && !self.has_main_program() {
+            self.check_unit_end(id, end_kind);
+        } else if self.open_units.is_empty()
+            && matches!(end_kind, None | Some(EndKind::Program))
+            && !self.has_main_program()
+        {
             // An END statement alone is a main program.
             self.open_implicit_main(id);
         } else {
-            self.surplus_end(id, end_kind);
-            return self.belong(id);
+            self.report_surplus_end(id, end_kind);
+            return self.assign_to_innermost(id);
         }
-        while self.innermost().is_some() {
+        while self.innermost_construct().is_some() {
             self.close_unended(id);
         }
-        self.belong(id);
+        self.assign_to_innermost(id);
         self.close_unit(id);
     }
 
@@ -207,66 +220,66 @@ impl Builder {
         self.tree.units.iter().any(|unit| unit.kind == UnitKind::MainProgram)
     }
 
-    fn surplus_end(&mut self, id: StatementId, end_kind: Option<EndOf>) {
+    fn report_surplus_end(&mut self, id: StatementId, end_kind: Option<EndKind>) {
         match end_kind {
-            None => self.note_at(id, "END without its opening statement".to_owned()),
+            None => self.report_unbalanced(id, "END without its opening statement".to_owned()),
             Some(end_kind) => {
-                self.note_surplus(id, end_kind, format!("{} without its opening statement", end_text(end_kind)))
+                self.report_surplus(id, end_kind, format!("{} without its opening statement", end_text(end_kind)))
             }
         }
     }
 
     /// Returns the index of the open unit that an END statement closes. The unit is matched by kind and name, or else
     /// by kind. An END for the wrong kind of procedure closes the innermost procedure.
-    fn unit_that_ends(&self, id: StatementId, end_kind: EndOf) -> Option<usize> {
+    fn ended_unit(&self, id: StatementId, end_kind: EndKind) -> Option<usize> {
         let name = end_name(&self.tree.statements[id]);
-        let has_same_kind = |unit: &OpenUnit| self.unit_end(unit.id) == end_kind;
+        let has_same_kind = |unit: &OpenUnit| self.unit_end_kind(unit.id) == end_kind;
         let has_same_name = |unit: &OpenUnit| {
             let unit_name = self.tree.unit_name(unit.id);
             name.is_none() || unit_name.is_none() || unit_name == name
         };
-        let is_procedure = |end_kind| matches!(end_kind, EndOf::Subroutine | EndOf::Function | EndOf::Procedure);
-        let same_sort = |unit: &OpenUnit| is_procedure(end_kind) && is_procedure(self.unit_end(unit.id));
-        let innermost = self.units.last()?;
-        self.units
+        let is_procedure = |end_kind| matches!(end_kind, EndKind::Subroutine | EndKind::Function | EndKind::Procedure);
+        let same_sort = |unit: &OpenUnit| is_procedure(end_kind) && is_procedure(self.unit_end_kind(unit.id));
+        let innermost = self.open_units.last()?;
+        self.open_units
             .iter()
             .rposition(|unit| has_same_kind(unit) && has_same_name(unit))
-            .or_else(|| (same_sort(innermost) && has_same_name(innermost)).then_some(self.units.len() - 1))
-            .or_else(|| self.units.iter().rposition(has_same_kind))
-            .or_else(|| same_sort(innermost).then_some(self.units.len() - 1))
+            .or_else(|| (same_sort(innermost) && has_same_name(innermost)).then_some(self.open_units.len() - 1))
+            .or_else(|| self.open_units.iter().rposition(has_same_kind))
+            .or_else(|| same_sort(innermost).then_some(self.open_units.len() - 1))
     }
 
     /// Reports an END whose kind or name differs from that of the innermost unit.
-    fn compare_unit(&mut self, id: StatementId, end_kind: Option<EndOf>) {
-        let (Some(end_kind), Some(unit)) = (end_kind, self.units.last()) else { return };
+    fn check_unit_end(&mut self, id: StatementId, end_kind: Option<EndKind>) {
+        let (Some(end_kind), Some(unit)) = (end_kind, self.open_units.last()) else { return };
         let (unit, name) = (unit.id, end_name(&self.tree.statements[id]));
         let unit_name = self.tree.unit_name(unit);
         let same_name = name.is_none() || unit_name.is_none() || unit_name == name;
-        if self.unit_end(unit) != end_kind || !same_name {
+        if self.unit_end_kind(unit) != end_kind || !same_name {
             let quoted = name.map_or(String::new(), |name| format!(" '{}'", self.tree.names.text(name)));
-            self.note_at(id, format!("{}{quoted} ends {}", end_text(end_kind), unit_text(&self.tree, unit)));
+            self.report_unbalanced(id, format!("{}{quoted} ends {}", end_text(end_kind), unit_text(&self.tree, unit)));
         }
     }
 
     /// Returns the kind of END that a unit needs.
-    fn unit_end(&self, unit: UnitId) -> EndOf {
+    fn unit_end_kind(&self, unit: UnitId) -> EndKind {
         let unit = &self.tree.units[unit];
         let opening = unit.opening.map(|id| &self.tree.statements[id].kind);
         match (unit.kind, opening) {
-            (UnitKind::InterfaceBody, Some(StatementKind::Function(_))) | (UnitKind::Function, _) => EndOf::Function,
-            (UnitKind::InterfaceBody, _) | (UnitKind::Subroutine, _) => EndOf::Subroutine,
-            (UnitKind::MainProgram, _) => EndOf::Program,
-            (UnitKind::Module, _) => EndOf::Module,
-            (UnitKind::Submodule, _) => EndOf::Submodule,
-            (UnitKind::BlockData, _) => EndOf::BlockData,
-            (UnitKind::Template, Some(StatementKind::Template { requirement: true, .. })) => EndOf::Requirement,
-            (UnitKind::Template, _) => EndOf::Template,
-            (UnitKind::ModuleProcedure, _) => EndOf::Procedure,
+            (UnitKind::InterfaceBody, Some(StatementKind::Function(_))) | (UnitKind::Function, _) => EndKind::Function,
+            (UnitKind::InterfaceBody, _) | (UnitKind::Subroutine, _) => EndKind::Subroutine,
+            (UnitKind::MainProgram, _) => EndKind::Program,
+            (UnitKind::Module, _) => EndKind::Module,
+            (UnitKind::Submodule, _) => EndKind::Submodule,
+            (UnitKind::BlockData, _) => EndKind::BlockData,
+            (UnitKind::Template, Some(StatementKind::Template { is_requirement: true, .. })) => EndKind::Requirement,
+            (UnitKind::Template, _) => EndKind::Template,
+            (UnitKind::ModuleProcedure, _) => EndKind::Procedure,
         }
     }
 
     fn close_unit(&mut self, last: StatementId) {
-        if let Some(unit) = self.units.pop() {
+        if let Some(unit) = self.open_units.pop() {
             let unit = &mut self.tree.units[unit.id];
             unit.last = last.max(unit.first);
         }
@@ -277,20 +290,20 @@ impl Builder {
     /// A missing END is not reported for a main program without PROGRAM. Statements with neither a header nor an END
     /// are assumed to be a fragment that other files include.
     fn close_unit_unended(&mut self, before: StatementId) {
-        while self.innermost().is_some() {
+        while self.innermost_construct().is_some() {
             self.close_unended(before);
         }
-        let Some(unit) = self.units.last().map(|unit| unit.id) else { return };
+        let Some(unit) = self.open_units.last().map(|unit| unit.id) else { return };
         if let Some(opening) = self.tree.units[unit].opening {
-            let text = format!("{} has no {}", unit_text(&self.tree, unit), end_text(self.unit_end(unit)));
-            self.note_at(opening, text);
+            let text = format!("{} has no {}", unit_text(&self.tree, unit), end_text(self.unit_end_kind(unit)));
+            self.report_unbalanced(opening, text);
         }
-        self.close_unit(before_it(before));
+        self.close_unit(previous_statement(before));
     }
 
     /// Closes all open units and constructs before statement `before`.
     pub(super) fn close_all(&mut self, before: StatementId) {
-        while !self.units.is_empty() {
+        while !self.open_units.is_empty() {
             self.close_unit_unended(before);
         }
     }

@@ -10,15 +10,15 @@ use super::lexical::{Input, ParseContext, Parsed, comma_list, fail, identifier, 
 use crate::ast::expression::{Expression, ExpressionKind, ImpliedDo};
 
 /// Parses an expression that begins with `(` and is not an array constructor.
-pub(super) fn bracketed<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
-    let (rest, kind) = parenthesised(cx, input, |inner| inside(cx, inner))?;
+pub(super) fn parenthesised_expression<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression> {
+    let (rest, kind) = parenthesised(cx, input, |inner| parenthesised_contents(cx, inner))?;
     Ok((rest, Expression { kind, span: cx.span(input, rest) }))
 }
 
-fn inside<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ExpressionKind> {
+fn parenthesised_contents<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ExpressionKind> {
     let (rest, first) = expression(cx, input)?;
     match rest.first() {
-        Some(b',') => several(cx, rest, first),
+        Some(b',') => complex_or_implied_do(cx, rest, first),
         Some(b'?') => conditional(cx, rest, first),
         _ => Ok((rest, ExpressionKind::Parenthesised(Box::new(first)))),
     }
@@ -26,7 +26,7 @@ fn inside<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ExpressionK
 
 /// Parses the rest of a complex constant (R718) or of an implied DO (R774, R1218, R840). `input` begins with the comma
 /// after the first item.
-fn several<'i>(cx: &ParseContext<'_>, input: Input<'i>, first: Expression) -> Parsed<'i, ExpressionKind> {
+fn complex_or_implied_do<'i>(cx: &ParseContext<'_>, input: Input<'i>, first: Expression) -> Parsed<'i, ExpressionKind> {
     let mut items = vec![first];
     let mut rest = input;
     while let Some(after) = rest.strip_prefix(b",") {

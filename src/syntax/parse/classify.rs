@@ -25,13 +25,13 @@ pub(crate) fn is_assignment(text: &[u8]) -> bool {
 
 /// Returns whether an executable statement, or the action of a one-line IF, is a CALL, READ, WRITE, PRINT, OPEN or
 /// CLOSE, or is not recognised. Other I/O statements are not detected.
-pub fn calls_or_transfers(text: &[u8]) -> bool {
+pub fn is_call_or_io(text: &[u8]) -> bool {
     const BEGINNINGS: [&[u8]; 6] = [b"call", b"read", b"write(", b"print", b"open(", b"close("];
     if is_assignment(text) {
         return false;
     }
     // An IF cannot be the action of another IF (C1143).
-    let action = text.starts_with(b"if(").then(|| after_brackets(text, 2)).flatten();
+    let action = text.starts_with(b"if(").then(|| after_parentheses(text, 2)).flatten();
     let action = action.map_or(text, |end| &text[end..]);
     BEGINNINGS.iter().any(|beginning| action.starts_with(beginning)) && !is_assignment(action)
 }
@@ -45,7 +45,7 @@ fn designator_end(text: &[u8]) -> Option<usize> {
     loop {
         offset += text[offset..].iter().position(|&byte| !is_name_byte(byte))?;
         while let Some(b'(' | b'[') = text.get(offset) {
-            offset = after_brackets(text, offset)?;
+            offset = after_parentheses(text, offset)?;
         }
         match (text.get(offset), text.get(offset + 1)) {
             (Some(b'%' | b'.'), Some(next)) if next.is_ascii_alphabetic() || *next == b'_' => offset += 1,
@@ -56,12 +56,12 @@ fn designator_end(text: &[u8]) -> Option<usize> {
 }
 
 /// Returns the offset after the parenthesis that closes the one at `start`.
-pub(crate) fn after_brackets(text: &[u8], start: usize) -> Option<usize> {
+pub(crate) fn after_parentheses(text: &[u8], start: usize) -> Option<usize> {
     let mut depth = 0usize;
     // Everything before this offset has been scanned.
     let mut from = start;
     loop {
-        let offset = from + text.get(from..)?.iter().position(|&byte| SIGNS[usize::from(byte)])?;
+        let offset = from + text.get(from..)?.iter().position(|&byte| SPECIAL_BYTES[usize::from(byte)])?;
         match text[offset] {
             b'(' | b'[' => depth += 1,
             b')' | b']' => {
@@ -78,7 +78,7 @@ pub(crate) fn after_brackets(text: &[u8], start: usize) -> Option<usize> {
 
 /// The bytes that change the nesting depth or begin a character or Hollerith constant. A scan must step over them with
 /// [`next_position`].
-const SIGNS: [bool; 256] = {
+const SPECIAL_BYTES: [bool; 256] = {
     let mut signs = [false; 256];
     let bytes = b"()[]'\"0123456789";
     let mut index = 0;
@@ -155,12 +155,12 @@ mod tests {
         for text in
             ["call f", "callf(x)", "if(a(1)>0)call f", "print*,x", "write(6,*)x", "if(x)read(5,*)y", "open(unit=5)"]
         {
-            assert!(calls_or_transfers(text.as_bytes()), "{text}");
+            assert!(is_call_or_io(text.as_bytes()), "{text}");
         }
         for text in
             ["call=1", "if(x)then", "if(x)callx=1", "x=f(1)", "if(1)=2", "return", "writes=3", "if(x)if(y)call f"]
         {
-            assert!(!calls_or_transfers(text.as_bytes()), "{text}");
+            assert!(!is_call_or_io(text.as_bytes()), "{text}");
         }
     }
 

@@ -19,7 +19,7 @@ pub(super) fn if_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parse
     let (rest, condition) = parenthesised(cx, input, |inner| expression(cx, inner))?;
     if let Some(after) = rest.strip_prefix(b"then") {
         // A label after THEN is an old mistake that compilers accept.
-        let after = digits(super::lexical::blank(after)).map_or(after, |(rest, _)| rest);
+        let after = digits(super::lexical::skip_blank(after)).map_or(after, |(rest, _)| rest);
         if after.is_empty() {
             return Ok((after, StatementKind::IfThen(condition)));
         }
@@ -121,7 +121,7 @@ pub(super) fn error_stop<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<
 fn stop_or_error_stop<'i>(cx: &ParseContext<'_>, input: Input<'i>, error: bool) -> Parsed<'i, StatementKind> {
     let (rest, code) = if input.first() == Some(&b',') { (input, None) } else { expression_or_end(cx, input)? };
     let (rest, quiet) = optional_expression(cx, rest, b",quiet=")?;
-    Ok((rest, StatementKind::Stop { error, code, quiet: quiet.map(Box::new) }))
+    Ok((rest, StatementKind::Stop { is_error_stop: error, code, quiet: quiet.map(Box::new) }))
 }
 
 /// Parses the Fortran 77 statement PAUSE.

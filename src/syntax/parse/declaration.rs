@@ -10,7 +10,7 @@ use super::entity::{attributes_and_colons, entity, generic_spec, intent_spec, pl
 use super::lexical::{
     Input, ParseContext, Parsed, comma_list, end_of_statement, fail, identifier, keyword, optional, symbol,
 };
-use super::lookahead::{Lookahead, any, bracket, end, slash, type_definition};
+use super::lookahead::{Lookahead, any, end, parenthesis, slash, type_definition};
 use super::macro_led::{declaration_of_named_type, macro_led, macro_led_by_keyword};
 use super::reference::argument_list;
 use super::template::template_statement;
@@ -28,18 +28,18 @@ type DeclarationKeyword = (&'static str, Lookahead, DeclarationParser);
 
 /// The keywords that can begin a specification statement. If one keyword is a prefix of another, the longer comes
 /// first.
-const LEADS: &[DeclarationKeyword] = &[
+const DECLARATION_KEYWORDS: &[DeclarationKeyword] = &[
     ("abstract interface", end, unit::interface),
     ("allocatable", any, |cx, input| attribute_statement(cx, input, "allocatable", Attribute::Allocatable)),
     ("asynchronous", any, |cx, input| attribute_statement(cx, input, "asynchronous", Attribute::Asynchronous)),
-    ("attributes", bracket, unit::header),
+    ("attributes", parenthesis, unit::header),
     ("automatic", any, |cx, input| attribute_statement(cx, input, "automatic", Attribute::Automatic)),
-    ("bind", bracket, bind_statement),
+    ("bind", parenthesis, bind_statement),
     ("block data", any, unit::block_data),
     ("byte", any, type_declaration),
     ("character", any, type_declaration),
-    ("class", bracket, type_declaration),
-    ("classof", bracket, type_declaration),
+    ("class", parenthesis, type_declaration),
+    ("classof", parenthesis, type_declaration),
     ("codimension", any, |cx, input| shape_statement(cx, input, "codimension")),
     ("common", any, specification::common),
     ("complex", any, type_declaration),
@@ -54,7 +54,7 @@ const LEADS: &[DeclarationKeyword] = &[
     ("enumeration type", any, derived_type::enumeration_type),
     ("enumerator", any, derived_type::enumerator),
     ("enum", any, derived_type::enumeration),
-    ("equivalence", bracket, specification::equivalence),
+    ("equivalence", parenthesis, specification::equivalence),
     ("external", any, |cx, input| attribute_statement(cx, input, "external", Attribute::External)),
     ("final", any, derived_type::finaliser),
     ("function", any, unit::header),
@@ -63,7 +63,7 @@ const LEADS: &[DeclarationKeyword] = &[
     ("import", any, specification::import),
     ("impure", any, unit::header),
     ("integer", any, type_declaration),
-    ("intent", bracket, intent_statement),
+    ("intent", parenthesis, intent_statement),
     ("interface", any, unit::interface),
     ("intrinsic", any, |cx, input| attribute_statement(cx, input, "intrinsic", Attribute::Intrinsic)),
     ("logical", any, type_declaration),
@@ -88,11 +88,11 @@ const LEADS: &[DeclarationKeyword] = &[
     ("simple", any, unit::header),
     ("static", any, |cx, input| attribute_statement(cx, input, "static", Attribute::Static)),
     ("structure", any, derived_type::structure),
-    ("submodule", bracket, unit::submodule),
+    ("submodule", parenthesis, unit::submodule),
     ("subroutine", any, unit::header),
     ("target", any, |cx, input| attribute_statement(cx, input, "target", Attribute::Target)),
-    ("typeof", bracket, type_declaration),
-    ("type", bracket, type_declaration),
+    ("typeof", parenthesis, type_declaration),
+    ("type", parenthesis, type_declaration),
     ("type", type_definition, derived_type::derived_type),
     ("union", end, derived_type::union),
     ("use", any, specification::use_statement),
@@ -112,7 +112,7 @@ pub(super) fn specification_statement<'i>(
         return Some(parsed.and_then(|(rest, kind)| end_of_statement(rest).map(|(rest, ())| (rest, kind))));
     }
     let first = *input.first()?;
-    let lead = LEADS
+    let lead = DECLARATION_KEYWORDS
         .iter()
         .filter(|(words, ..)| words.as_bytes()[0] == first)
         .find(|(words, accepts_rest, _)| keyword(cx, words, input).is_ok_and(|(rest, ())| accepts_rest(rest)));
@@ -133,7 +133,7 @@ pub(super) fn declaration_by_macro<'i>(cx: &ParseContext<'_>, input: Input<'i>) 
 
 /// Returns whether a word is a keyword that begins a specification statement.
 fn is_leading_keyword(word: &[u8]) -> bool {
-    LEADS.iter().any(|(words, ..)| words.as_bytes() == word)
+    DECLARATION_KEYWORDS.iter().any(|(words, ..)| words.as_bytes() == word)
 }
 
 /// Parses R801 type-declaration-stmt, R737 data-component-def-stmt, DEC RECORD; or a FUNCTION statement that begins
@@ -199,7 +199,7 @@ fn shape_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>, words: &'static 
     let (rest, ()) = keyword(cx, words, input)?;
     let empty_span = cx.span(rest, rest);
     let attribute = if words == "dimension" {
-        Attribute::Dimension(ArraySpec { dimensions: Vec::new(), assumed_rank: false, span: empty_span })
+        Attribute::Dimension(ArraySpec { dimensions: Vec::new(), is_assumed_rank: false, span: empty_span })
     } else {
         Attribute::Codimension(Coshape { dimensions: Vec::new() })
     };

@@ -14,7 +14,7 @@ fn bracketed(kind: &StatementKind, names: &NameTable) -> String {
     format!("{}: {}", form_name(kind), statement_text(kind, names, Style::Bracketed))
 }
 
-fn understood(form: SourceForm, text: &str) -> String {
+fn parsed_text(form: SourceForm, text: &str) -> String {
     with_cooked(form, text, |cx, input| match specification_statement(cx, input) {
         None => "none of ours".to_owned(),
         Some(Err(error)) => format!("{error:?}"),
@@ -27,7 +27,7 @@ fn understood(form: SourceForm, text: &str) -> String {
 
 fn check(form: SourceForm, cases: &[(&str, &str)]) {
     for (text, expected) in cases {
-        assert_eq!(&understood(form, text), expected, "{text}");
+        assert_eq!(&parsed_text(form, text), expected, "{text}");
     }
 }
 
@@ -429,7 +429,7 @@ fn statements_of_others_are_left_alone() {
         "enddoit(x)",
     ];
     for text in other_statements {
-        assert_eq!(understood(SourceForm::Free, text), "none of ours".to_owned(), "{text}");
+        assert_eq!(parsed_text(SourceForm::Free, text), "none of ours".to_owned(), "{text}");
     }
 }
 

@@ -3,39 +3,39 @@
 //! Entry point: [`end_statement`]. For unparsed statements, [`end_ahead`] finds the kind of END without parsing it.
 
 use super::entity::generic_spec;
-use super::lexical::{Input, ParseContext, Parsed, blank, fail, identifier, keyword};
+use super::lexical::{Input, ParseContext, Parsed, fail, identifier, keyword, skip_blank};
 use super::reference::argument_list;
 use crate::ast::declaration::GenericSpec;
 use crate::ast::names::Identifier;
-use crate::ast::statement::{EndOf, StatementKind};
+use crate::ast::statement::{EndKind, StatementKind};
 
 /// The keywords that may follow END. If one is a prefix of another, the longer comes first.
-const ENDS: &[(&str, EndOf)] = &[
-    ("associate", EndOf::Associate),
-    ("block data", EndOf::BlockData),
-    ("block", EndOf::Block),
-    ("critical", EndOf::Critical),
-    ("do", EndOf::Do),
-    ("enumeration type", EndOf::EnumerationType),
-    ("enum", EndOf::Enum),
-    ("forall", EndOf::Forall),
-    ("function", EndOf::Function),
-    ("if", EndOf::If),
-    ("interface", EndOf::Interface),
-    ("map", EndOf::Map),
-    ("module", EndOf::Module),
-    ("procedure", EndOf::Procedure),
-    ("program", EndOf::Program),
-    ("requirement", EndOf::Requirement),
-    ("select", EndOf::Select),
-    ("structure", EndOf::Structure),
-    ("submodule", EndOf::Submodule),
-    ("subroutine", EndOf::Subroutine),
-    ("team", EndOf::Team),
-    ("template", EndOf::Template),
-    ("type", EndOf::Type),
-    ("union", EndOf::Union),
-    ("where", EndOf::Where),
+const END_KEYWORDS: &[(&str, EndKind)] = &[
+    ("associate", EndKind::Associate),
+    ("block data", EndKind::BlockData),
+    ("block", EndKind::Block),
+    ("critical", EndKind::Critical),
+    ("do", EndKind::Do),
+    ("enumeration type", EndKind::EnumerationType),
+    ("enum", EndKind::Enum),
+    ("forall", EndKind::Forall),
+    ("function", EndKind::Function),
+    ("if", EndKind::If),
+    ("interface", EndKind::Interface),
+    ("map", EndKind::Map),
+    ("module", EndKind::Module),
+    ("procedure", EndKind::Procedure),
+    ("program", EndKind::Program),
+    ("requirement", EndKind::Requirement),
+    ("select", EndKind::Select),
+    ("structure", EndKind::Structure),
+    ("submodule", EndKind::Submodule),
+    ("subroutine", EndKind::Subroutine),
+    ("team", EndKind::Team),
+    ("template", EndKind::Template),
+    ("type", EndKind::Type),
+    ("union", EndKind::Union),
+    ("where", EndKind::Where),
 ];
 
 /// Parses any END statement. The rules are R1403, R1406, R1419, R1422, R1533, R1537, R1540, R1504, R730, R763, R1106,
@@ -44,31 +44,33 @@ const ENDS: &[(&str, EndOf)] = &[
 pub(crate) fn end_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let Some((rest, end_kind)) = end_ahead(cx, input) else { return fail(input, "END") };
     let Some(end_kind) = end_kind else {
-        return Ok((rest, StatementKind::End { of: None, options: None, name: None }));
+        return Ok((rest, StatementKind::End { kind: None, options: None, name: None }));
     };
     // R1114 end-change-team-stmt has a list before its name.
     let (rest, options) = match end_kind {
-        EndOf::Team if rest.first() == Some(&b'(') => {
+        EndKind::Team if rest.first() == Some(&b'(') => {
             argument_list(cx, rest).map(|(rest, options)| (rest, Some(options)))?
         }
         _ => (rest, None),
     };
     let (rest, name) = match end_kind {
         _ if rest.is_empty() => (rest, None),
-        EndOf::Interface => end_of_interface(cx, rest)?,
+        EndKind::Interface => end_of_interface(cx, rest)?,
         _ => optional_name(cx, rest)?,
     };
-    Ok((rest, StatementKind::End { of: Some(end_kind), options, name }))
+    Ok((rest, StatementKind::End { kind: Some(end_kind), options, name }))
 }
 
 /// Recognises an END statement by its keywords. Returns `None` for any other statement, and `Some((_, None))` for a
 /// bare END.
-pub(crate) fn end_ahead<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Input<'i>, Option<EndOf>)> {
-    let rest = blank(input.strip_prefix(b"end")?);
+pub(crate) fn end_ahead<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Input<'i>, Option<EndKind>)> {
+    let rest = skip_blank(input.strip_prefix(b"end")?);
     if rest.is_empty() {
         return Some((rest, None));
     }
-    ENDS.iter().find_map(|(words, end_kind)| keyword(cx, words, rest).ok().map(|(rest, ())| (rest, Some(*end_kind))))
+    END_KEYWORDS
+        .iter()
+        .find_map(|(words, end_kind)| keyword(cx, words, rest).ok().map(|(rest, ())| (rest, Some(*end_kind))))
 }
 
 fn optional_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Identifier>> {

@@ -5,7 +5,7 @@
 use camfort_source::{hollerith_length, is_name_byte};
 
 use super::expression::{expression, operand};
-use super::lexical::{Input, ParseContext, Parsed, blank, comma_list, fail, identifier, parenthesised, symbol};
+use super::lexical::{Input, ParseContext, Parsed, comma_list, fail, identifier, parenthesised, skip_blank, symbol};
 use super::reference::argument_list;
 use super::type_spec::char_length;
 use crate::ast::declaration::{
@@ -27,7 +27,7 @@ pub(crate) fn entity<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
 /// Skips an undefined macro in the place of an initial value: `a(:,:) _NULL`. The name must be in capitals and contain
 /// an underscore, so that a forgotten comma between two entities is still reported.
 fn skip_initializer_macro<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Input<'i>> {
-    if !cx.preprocessed() || !input.first().is_some_and(|&byte| is_name_byte(byte)) {
+    if !cx.is_preprocessed() || !input.first().is_some_and(|&byte| is_name_byte(byte)) {
         return None;
     }
     let (rest, word) = identifier(cx, input).ok()?;
@@ -52,7 +52,7 @@ pub(crate) fn plain_entity<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parse
 fn entity_name<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Identifier> {
     match input.strip_prefix(b"%fill") {
         Some(rest) => {
-            Ok((blank(rest), Identifier { name: cx.intern_between(input, rest), span: cx.span(input, rest) }))
+            Ok((skip_blank(rest), Identifier { name: cx.intern_between(input, rest), span: cx.span(input, rest) }))
         }
         None => identifier(cx, input),
     }
@@ -91,7 +91,7 @@ pub(crate) fn slashed_values<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Par
     let (rest, ()) = symbol("/", input)?;
     let (rest, values) = comma_list(rest, |value| data_value(cx, value))?;
     let (rest, ()) = symbol("/", rest)?;
-    Ok((blank(rest), values))
+    Ok((skip_blank(rest), values))
 }
 
 /// Parses R843 data-stmt-value: `[count *] constant`.
@@ -114,14 +114,17 @@ fn optional_shape<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Opt
 /// Parses R815 array-spec with its parentheses.
 pub(crate) fn array_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, ArraySpec> {
     let (rest, assumed_rank) = match input.strip_prefix(b"(..)") {
-        Some(rest) => (blank(rest), true),
+        Some(rest) => (skip_blank(rest), true),
         None => (input, false),
     };
     if assumed_rank {
-        return Ok((rest, ArraySpec { dimensions: Vec::new(), assumed_rank, span: cx.span(input, rest) }));
+        return Ok((
+            rest,
+            ArraySpec { dimensions: Vec::new(), is_assumed_rank: assumed_rank, span: cx.span(input, rest) },
+        ));
     }
     let (rest, dimensions) = parenthesised(cx, input, |inner| comma_list(inner, |item| dimension_spec(cx, item)))?;
-    Ok((rest, ArraySpec { dimensions, assumed_rank, span: cx.span(input, rest) }))
+    Ok((rest, ArraySpec { dimensions, is_assumed_rank: assumed_rank, span: cx.span(input, rest) }))
 }
 
 fn optional_coshape<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Option<Coshape>> {
@@ -137,7 +140,7 @@ pub(crate) fn coarray_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parse
     let (rest, ()) = symbol("[", input)?;
     let (rest, dimensions) = cx.nested(rest, |inner| comma_list(inner, |item| dimension_spec(cx, item)))?;
     let (rest, ()) = symbol("]", rest)?;
-    Ok((blank(rest), Coshape { dimensions }))
+    Ok((skip_blank(rest), Coshape { dimensions }))
 }
 
 /// Parses one dimension: R816 explicit-shape-spec, R819, R820, R821, R822.
@@ -185,7 +188,7 @@ pub(crate) fn attribute<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
             Ok((rest, Attribute::Extends(parent)))
         }
         // An undefined macro may stand for the intent.
-        (b"intent", Some(b'(')) if !(cx.preprocessed() && intent_spec(rest).is_err()) => {
+        (b"intent", Some(b'(')) if !(cx.is_preprocessed() && intent_spec(rest).is_err()) => {
             let (rest, intent) = intent_spec(rest)?;
             Ok((rest, Attribute::Intent(intent)))
         }
@@ -241,7 +244,7 @@ fn simple_attribute(word: &[u8]) -> Option<Attribute> {
 pub(crate) fn intent_spec(input: Input<'_>) -> Parsed<'_, Intent> {
     let forms: [(&[u8], Intent); 4] =
         [(b"(in)", Intent::In), (b"(out)", Intent::Out), (b"(inout)", Intent::InOut), (b"(in out)", Intent::InOut)];
-    match forms.into_iter().find_map(|(text, intent)| input.strip_prefix(text).map(|rest| (blank(rest), intent))) {
+    match forms.into_iter().find_map(|(text, intent)| input.strip_prefix(text).map(|rest| (skip_blank(rest), intent))) {
         Some(parsed_intent) => Ok(parsed_intent),
         None => fail(input, "(in), (out) or (inout)"),
     }
@@ -252,7 +255,7 @@ pub(crate) fn intent_spec(input: Input<'_>) -> Parsed<'_, Intent> {
 pub(crate) fn attributes_and_colons<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<Attribute>> {
     let mut attributes = Vec::new();
     let mut rest = input;
-    let macro_ahead = |rest: Input<'_>| cx.preprocessed() && rest.first().is_some_and(|&byte| is_name_byte(byte));
+    let macro_ahead = |rest: Input<'_>| cx.is_preprocessed() && rest.first().is_some_and(|&byte| is_name_byte(byte));
     let begins = rest.starts_with(b"::") || (rest.starts_with(b",") || macro_ahead(rest)) && has_double_colon(rest);
     if !begins {
         return Ok((rest, attributes));
@@ -296,11 +299,11 @@ pub(crate) fn generic_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parse
         }
         let rest = &after[length..];
         let operator = Identifier { name: cx.intern_between(after, rest), span: cx.span(after, rest) };
-        return Ok((blank(&rest[1..]), GenericSpec::Operator(operator)));
+        return Ok((skip_blank(&rest[1..]), GenericSpec::Operator(operator)));
     }
     if let Some(rest) = input.strip_prefix(b"assignment(=)") {
         let sign = Identifier { name: cx.intern(b"="), span: cx.span(input, rest) };
-        return Ok((blank(rest), GenericSpec::Assignment(sign)));
+        return Ok((skip_blank(rest), GenericSpec::Assignment(sign)));
     }
     let (rest, name) = identifier(cx, input)?;
     let direction = input.starts_with(b"read(") || input.starts_with(b"write(");

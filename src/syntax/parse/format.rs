@@ -7,7 +7,7 @@ use crate::ast::statement::StatementKind;
 /// Parses R1301 format-stmt, after the keyword.
 pub(super) fn format<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (inner, ()) = symbol("(", input)?;
-    let Some(length) = closing_bracket(inner) else {
+    let Some(length) = closing_parenthesis(inner) else {
         return fail(&input[input.len()..], "the closing parenthesis of the format");
     };
     let text = cx.intern(&inner[..length]);
@@ -16,7 +16,7 @@ pub(super) fn format<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
 
 /// Returns the offset of the parenthesis that closes a format. Quoted strings and Hollerith edit descriptors may
 /// contain parentheses. A count that exceeds the remaining text does not start a Hollerith descriptor.
-fn closing_bracket(text: Input<'_>) -> Option<usize> {
+fn closing_parenthesis(text: Input<'_>) -> Option<usize> {
     let mut depth = 0usize;
     let mut offset = 0;
     let mut count = 0usize;

@@ -3,7 +3,7 @@
 //! A control list stores its items as written. The positions of the unit and the format depend on the statement: see
 //! [`IoControl`].
 
-use super::classify::after_brackets;
+use super::classify::after_parentheses;
 use super::expression::expression;
 use super::lexical::{Input, ParseContext, Parsed, comma_list, digits, fail, identifier, parenthesised, word_length};
 use super::literal::number;
@@ -71,18 +71,18 @@ input_output! {
 
 /// Builds an I/O statement whose control list is in parentheses.
 fn statement(operation: IoOperation, control: Vec<IoControl>, items: Vec<Expression>) -> StatementKind {
-    StatementKind::InputOutput(Box::new(InputOutput { operation, bracketed: true, control, items }))
+    StatementKind::InputOutput(Box::new(InputOutput { operation, is_parenthesised: true, control, items }))
 }
 
 /// Builds an I/O statement with one control item and no parentheses, such as `print *, x` or `rewind 10`.
 fn bare_statement(operation: IoOperation, value: Expression, items: Vec<Expression>) -> StatementKind {
     let control = vec![IoControl { keyword: None, value: Some(value) }];
-    StatementKind::InputOutput(Box::new(InputOutput { operation, bracketed: false, control, items }))
+    StatementKind::InputOutput(Box::new(InputOutput { operation, is_parenthesised: false, control, items }))
 }
 
 /// Builds the DEC output statement `type group`, which prints a namelist group.
-pub(crate) fn type_output_of(group: Identifier) -> StatementKind {
-    let kind = ExpressionKind::Reference(Reference::of_name(group));
+pub(crate) fn namelist_type_output(group: Identifier) -> StatementKind {
+    let kind = ExpressionKind::Reference(Reference::from_name(group));
     bare_statement(IoOperation::Type, Expression { kind, span: group.span }, Vec::new())
 }
 
@@ -113,7 +113,7 @@ fn list_with_range<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOpe
 /// Parses `(control list) items` or `format [, items]`. A leading parenthesised group that is followed by `//` is part
 /// of a format expression, and not a control list.
 fn list_or_format<'i>(cx: &ParseContext<'_>, input: Input<'i>, operation: IoOperation) -> Parsed<'i, StatementKind> {
-    let begins_format = || after_brackets(input, 0).is_some_and(|offset| input[offset..].starts_with(b"//"));
+    let begins_format = || after_parentheses(input, 0).is_some_and(|offset| input[offset..].starts_with(b"//"));
     if input.first() == Some(&b'(') && !begins_format() {
         list_with_items(cx, input, operation)
     } else {

@@ -18,7 +18,7 @@ pub type Input<'a> = &'a [u8];
 pub type Parsed<'a, T> = IResult<Input<'a>, T, ParserError>;
 
 /// The maximum nesting depth of parentheses and other recursive forms. A deeper statement is not parsed.
-pub const NESTING_LIMIT: u32 = 200;
+pub const MAX_NESTING: u32 = 200;
 
 /// A parse error: the furthest position reached, and the text that was expected there.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -65,9 +65,9 @@ pub struct ParseContext<'a> {
     /// The table in which names are interned.
     pub names: RefCell<NameTable>,
     /// A cache of recent names, indexed by a cheap hash of their text. Most names recur soon.
-    recent: Vec<Cell<Option<Name>>>,
+    recent_names: Vec<Cell<Option<Name>>>,
     /// A cache of recent short names. The bytes of each name are packed into a `u64` for fast comparison.
-    recent_short: Vec<Cell<ShortName>>,
+    recent_short_names: Vec<Cell<ShortName>>,
     /// Which statements are parsed.
     parsed_statements: ParsedStatements,
     /// The offset of the end of the current statement, in the cooked text.
@@ -87,8 +87,8 @@ impl<'a> ParseContext<'a> {
             source,
             // Real code has about one name for each statement, and fewer as it grows.
             names: RefCell::new(NameTable::with_capacity(source.statements.len().min(1024))),
-            recent: vec![Cell::new(None); RECENT_NAMES],
-            recent_short: vec![Cell::new(ShortName::default()); RECENT_NAMES],
+            recent_names: vec![Cell::new(None); RECENT_NAMES],
+            recent_short_names: vec![Cell::new(ShortName::default()); RECENT_NAMES],
             parsed_statements,
             statement_end: Cell::new(0),
             form: Cell::new(source.form),
@@ -99,7 +99,7 @@ impl<'a> ParseContext<'a> {
 
     /// Returns whether executable statements are replaced by CONTINUE. BLOCK and END BLOCK are still parsed, because
     /// the construct may contain declarations.
-    pub fn leaves_out_actions(&self) -> bool {
+    pub fn skips_actions(&self) -> bool {
         self.parsed_statements == ParsedStatements::Declarations
     }
 
@@ -116,7 +116,7 @@ impl<'a> ParseContext<'a> {
     }
 
     /// Returns whether the current statement is in fixed form, where a keyword need not be followed by a blank.
-    pub fn fixed_form(&self) -> bool {
+    pub fn is_fixed_form(&self) -> bool {
         self.form.get() == SourceForm::Fixed
     }
 
@@ -128,7 +128,7 @@ impl<'a> ParseContext<'a> {
 
     /// Returns whether the file is preprocessed. A statement that is only a name is then a macro defined outside the
     /// file.
-    pub fn preprocessed(&self) -> bool {
+    pub fn is_preprocessed(&self) -> bool {
         self.source.is_preprocessed
     }
 
@@ -152,36 +152,36 @@ impl<'a> ParseContext<'a> {
 
     /// Interns bytes; those that are not UTF-8 read as Latin-1.
     pub fn intern(&self, bytes: &[u8]) -> Name {
-        if bytes.len() <= SHORT {
-            return self.intern_short(bytes.iter().copied().fold(0, append), bytes);
+        if bytes.len() <= MAX_SHORT_NAME_LENGTH {
+            return self.intern_short(bytes.iter().copied().fold(0, pack_byte), bytes);
         }
-        let recent = &self.recent[cheap_hash(bytes) % RECENT_NAMES];
+        let recent = &self.recent_names[cheap_hash(bytes) % RECENT_NAMES];
         if let Some(name) = recent.get()
             && self.names.borrow().text(name).as_bytes() == bytes
         {
             return name;
         }
-        let name = self.intern_again(bytes);
+        let name = self.intern_uncached(bytes);
         recent.set(Some(name));
         name
     }
 
     /// Interns a name of at most eight bytes. `text` holds the same bytes as `bytes`, packed into a `u64`.
     fn intern_short(&self, text: u64, bytes: &[u8]) -> Name {
-        let slot = text.wrapping_mul(SPREAD) >> (u64::BITS - RECENT_NAMES.ilog2());
-        let recent = &self.recent_short[slot as usize];
+        let slot = text.wrapping_mul(HASH_MULTIPLIER) >> (u64::BITS - RECENT_NAMES.ilog2());
+        let recent = &self.recent_short_names[slot as usize];
         let ShortName { text: cached_text, length, name } = recent.get();
         match name {
             Some(name) if cached_text == text && usize::from(length) == bytes.len() => name,
             _ => {
-                let name = self.intern_again(bytes);
+                let name = self.intern_uncached(bytes);
                 recent.set(ShortName { text, length: bytes.len() as u8, name: Some(name) });
                 name
             }
         }
     }
 
-    fn intern_again(&self, bytes: &[u8]) -> Name {
+    fn intern_uncached(&self, bytes: &[u8]) -> Name {
         match std::str::from_utf8(bytes) {
             Ok(text) => self.names.borrow_mut().intern(text),
             Err(_) => self.names.borrow_mut().intern(&bytes.iter().map(|&byte| char::from(byte)).collect::<String>()),
@@ -201,7 +201,7 @@ impl<'a> ParseContext<'a> {
     /// Increases the nesting depth by one, or fails if the limit is exceeded. The enclosing call of
     /// [`ParseContext::nested`] restores the depth.
     pub fn descend(&self, input: Input<'_>) -> Result<(), Err<ParserError>> {
-        if self.depth.get() >= NESTING_LIMIT {
+        if self.depth.get() >= MAX_NESTING {
             return Err(Err::Failure(ParserError {
                 remaining: input.len(),
                 expected: "at most 200 nested parentheses",
@@ -218,10 +218,10 @@ impl<'a> ParseContext<'a> {
 }
 
 /// The maximum length in bytes of a name that can be packed into a `u64`.
-const SHORT: usize = size_of::<u64>();
+const MAX_SHORT_NAME_LENGTH: usize = size_of::<u64>();
 
 /// Appends a byte to a name that is packed into a `u64`.
-fn append(number: u64, byte: u8) -> u64 {
+fn pack_byte(number: u64, byte: u8) -> u64 {
     number << 8 | u64::from(byte)
 }
 
@@ -236,7 +236,7 @@ struct ShortName {
 /// Size of the tables of recent names, a power of two.
 const RECENT_NAMES: usize = 512;
 /// The multiplier for hashing packed names: 2 to the 64th divided by the golden ratio, made odd.
-const SPREAD: u64 = 0x9e37_79b9_7f4a_7c15;
+const HASH_MULTIPLIER: u64 = 0x9e37_79b9_7f4a_7c15;
 
 /// Returns a hash that distinguishes most names of one file.
 fn cheap_hash(bytes: &[u8]) -> usize {
@@ -244,7 +244,7 @@ fn cheap_hash(bytes: &[u8]) -> usize {
 }
 
 /// Skips the single blank, if any, that separates two names in cooked free-form text.
-pub fn blank(input: Input<'_>) -> Input<'_> {
+pub fn skip_blank(input: Input<'_>) -> Input<'_> {
     input.strip_prefix(b" ").unwrap_or(input)
 }
 
@@ -254,17 +254,17 @@ pub fn keyword<'i>(cx: &ParseContext<'_>, words: &'static str, input: Input<'i>)
     let mut rest = input;
     for &byte in words.as_bytes() {
         if byte == b' ' {
-            rest = blank(rest);
+            rest = skip_blank(rest);
         } else if rest.first() == Some(&byte) {
             rest = &rest[1..];
         } else {
             return fail(input, words);
         }
     }
-    if !cx.fixed_form() && rest.first().is_some_and(|&byte| is_name_byte(byte)) {
+    if !cx.is_fixed_form() && rest.first().is_some_and(|&byte| is_name_byte(byte)) {
         return fail(input, words);
     }
-    Ok((blank(rest), ()))
+    Ok((skip_blank(rest), ()))
 }
 
 /// Consumes exactly these bytes, without skipping blanks before or after them.
@@ -297,12 +297,12 @@ pub fn identifier<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Ide
     // Compute the name's length and pack its text into a number, in one pass.
     let (mut number, mut length) = (0, 0);
     while let Some(&byte) = input.get(length).filter(|byte| is_name_byte(**byte)) {
-        number = append(number, byte);
+        number = pack_byte(number, byte);
         length += 1;
     }
     let (text, rest) = input.split_at(length);
-    let name = if length <= SHORT { cx.intern_short(number, text) } else { cx.intern(text) };
-    Ok((blank(rest), Identifier { name, span: cx.span(input, rest) }))
+    let name = if length <= MAX_SHORT_NAME_LENGTH { cx.intern_short(number, text) } else { cx.intern(text) };
+    Ok((skip_blank(rest), Identifier { name, span: cx.span(input, rest) }))
 }
 
 /// Parses digits as a number, which saturates on overflow, and consumes a blank after them.
@@ -314,7 +314,7 @@ pub fn digits(input: Input<'_>) -> Parsed<'_, u64> {
     let value = input[..length]
         .iter()
         .fold(0u64, |value, &digit| value.saturating_mul(10).saturating_add(u64::from(digit - b'0')));
-    Ok((blank(&input[length..]), value))
+    Ok((skip_blank(&input[length..]), value))
 }
 
 /// Parses R611 label.
@@ -348,7 +348,7 @@ pub fn parenthesised<'i, T>(
     let (rest, ()) = symbol("(", input)?;
     let (rest, value) = cx.nested(rest, item)?;
     let (rest, ()) = symbol(")", rest)?;
-    Ok((blank(rest), value))
+    Ok((skip_blank(rest), value))
 }
 
 /// Requires the end of the statement.

@@ -1,18 +1,21 @@
 //! Literal constants (clause 7.4 of the standard, and older forms).
 //!
-//! Entry points: [`number`], [`character`], [`logical`] and [`named_constant_prefix`], chosen by the first byte. A
+//! Entry points: [`number`], [`character`], [`logical`] and [`prefixed_constant`], chosen by the first byte. A
 //! literal stores its exact text, interned. Only integer and logical constants are evaluated here.
 
 use camfort_source::is_name_byte;
 
 use super::expression::dotted_name;
-use super::lexical::{Input, ParseContext, Parsed, blank, fail, word_length};
+use super::lexical::{Input, ParseContext, Parsed, fail, skip_blank, word_length};
 use crate::ast::expression::{Expression, ExpressionKind, Literal, LiteralKind};
 
 /// Builds the literal whose text runs from the start of `input` to the start of `rest`.
 fn literal<'i>(cx: &ParseContext<'_>, input: Input<'i>, rest: Input<'i>, kind: LiteralKind) -> Parsed<'i, Expression> {
     let text = cx.intern_between(input, rest);
-    Ok((blank(rest), Expression { kind: ExpressionKind::Literal(Literal { kind, text }), span: cx.span(input, rest) }))
+    Ok((
+        skip_blank(rest),
+        Expression { kind: ExpressionKind::Literal(Literal { kind, text }), span: cx.span(input, rest) },
+    ))
 }
 
 /// Returns the number of digits at the start of `input`.
@@ -21,7 +24,7 @@ fn digit_count(input: Input<'_>) -> usize {
 }
 
 /// Skips a kind parameter such as `_8` or `_dp` (R709), if there is one, and returns the remaining input.
-fn kind_suffix(input: Input<'_>) -> Input<'_> {
+fn skip_kind_suffix(input: Input<'_>) -> Input<'_> {
     match input {
         [b'_', next, ..] if is_name_byte(*next) => {
             let length = word_length(input);
@@ -45,9 +48,9 @@ pub(super) fn number<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
         [b'_', quote @ (b'\'' | b'"'), ..] => return character_after(cx, input, &after[1..], *quote),
         _ => {}
     }
-    let fraction = fraction(after);
-    let exponent = exponent(fraction);
-    let rest = kind_suffix(exponent);
+    let fraction = skip_fraction(after);
+    let exponent = skip_exponent(fraction);
+    let rest = skip_kind_suffix(exponent);
     if exponent.len() < after.len() {
         return literal(cx, input, rest, LiteralKind::Real);
     }
@@ -57,9 +60,9 @@ pub(super) fn number<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
 
 /// Skips the decimal point and its digits, and returns the remaining input. A point that begins an operator is not
 /// skipped: in `1.eq.i` the number is 1, but in `1.e5` and `1..eq.x` the point belongs to the number.
-fn fraction(input: Input<'_>) -> Input<'_> {
+fn skip_fraction(input: Input<'_>) -> Input<'_> {
     let [b'.', rest @ ..] = input else { return input };
-    let starts_exponent = exponent(rest).len() < rest.len();
+    let starts_exponent = skip_exponent(rest).len() < rest.len();
     if !starts_exponent && dotted_name(input).is_some() {
         return input;
     }
@@ -68,7 +71,7 @@ fn fraction(input: Input<'_>) -> Input<'_> {
 
 /// Skips an exponent such as `e5`, `d+01` or `q0` (R717), if there is one, and returns the remaining input. DEC allows
 /// the letter alone for an exponent of 0: `8e`.
-fn exponent(input: Input<'_>) -> Input<'_> {
+fn skip_exponent(input: Input<'_>) -> Input<'_> {
     let [b'e' | b'd' | b'q', after @ ..] = input else { return input };
     let (signed, digits) = match after {
         [b'+' | b'-', digits @ ..] => (true, digits),
@@ -140,7 +143,7 @@ pub(super) fn quoted_length(quoted: Input<'_>, quote: u8) -> Option<usize> {
 
 /// Parses a constant with letters directly before its quote: a BOZ constant such as `z'ff'` (R764), or a character
 /// constant with a named kind such as `c_'x'`. Returns `None` if `input` begins with neither.
-pub(super) fn named_constant_prefix<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, Expression>> {
+pub(super) fn prefixed_constant<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, Expression>> {
     let length = input.iter().position(|&byte| !is_name_byte(byte))?;
     let quoted = &input[length..];
     let &quote @ (b'\'' | b'"') = quoted.first()? else { return None };
@@ -162,5 +165,5 @@ pub(super) fn logical<'i>(
     after_dot: Input<'i>,
     value: bool,
 ) -> Parsed<'i, Expression> {
-    literal(cx, input, kind_suffix(after_dot), LiteralKind::Logical(value))
+    literal(cx, input, skip_kind_suffix(after_dot), LiteralKind::Logical(value))
 }

@@ -19,13 +19,13 @@ pub(super) fn end(rest: Input<'_>) -> bool {
 }
 
 /// Accepts text that starts with an opening parenthesis.
-pub(super) fn bracket(rest: Input<'_>) -> bool {
+pub(super) fn parenthesis(rest: Input<'_>) -> bool {
     rest.first() == Some(&b'(')
 }
 
 /// Accepts the end of the statement, or an opening parenthesis.
-pub(super) fn end_or_bracket(rest: Input<'_>) -> bool {
-    end(rest) || bracket(rest)
+pub(super) fn end_or_parenthesis(rest: Input<'_>) -> bool {
+    end(rest) || parenthesis(rest)
 }
 
 /// Accepts text that starts with a digit.
@@ -57,7 +57,7 @@ pub(super) fn slash(rest: Input<'_>) -> bool {
 /// Accepts the text after TYPE in a type definition: `type name`, `type :: name` or `type, attributes :: name`. Rejects
 /// `type is (…)` and the DEC output statements `type *, x` and `type 10, x`.
 pub(super) fn type_definition(rest: Input<'_>) -> bool {
-    let guard = rest.strip_prefix(b"is").is_some_and(bracket);
+    let guard = rest.strip_prefix(b"is").is_some_and(parenthesis);
     let name = rest.first().is_some_and(|byte| byte.is_ascii_alphabetic() || *byte == b'_');
     let length = word_length(rest);
     let nothing_but_parameters = matches!(rest.get(length), None | Some(b'('));

@@ -8,7 +8,9 @@
 //! type if it follows executable statements.
 
 use super::entity::{attributes_and_colons, entity, has_double_colon};
-use super::lexical::{Input, ParseContext, Parsed, blank, comma_list, digits, end_of_statement, keyword, word_length};
+use super::lexical::{
+    Input, ParseContext, Parsed, comma_list, digits, end_of_statement, keyword, skip_blank, word_length,
+};
 use super::macro_word::{gap_in_name, macro_word};
 use super::type_spec::{char_length, macro_type_spec};
 use super::unit;
@@ -53,14 +55,14 @@ pub(super) fn declaration_of_named_type<'i>(
         Some(_) => gap_in_name(cx, input, word_length(input)) == Some(length),
         None => false,
     };
-    let mut types = cx.source.types.iter().map(String::as_bytes);
+    let mut types = cx.source.type_macros.iter().map(String::as_bytes);
     let name = types.find(|name| input.starts_with(name) && ends_word(name.len()))?;
     if has_double_colon(input) {
         return Some(declaration_with_colons(cx, input));
     }
     let rest = &input[name.len()..];
     let word = Identifier { name: cx.intern(name), span: cx.span(input, rest) };
-    let rest = blank(rest);
+    let rest = skip_blank(rest);
     match unit::header_after_prefix(cx, after_length(rest)) {
         true => Some(unit::header(cx, input)),
         false => Some(declaration(cx, word, rest)),
@@ -74,7 +76,7 @@ pub(super) fn macro_led_by_keyword<'i>(
     input: Input<'i>,
     is_keyword: fn(&[u8]) -> bool,
 ) -> Option<Parsed<'i, StatementKind>> {
-    if !cx.fixed_form() || !input[..word_length(input)].contains(&b'_') {
+    if !cx.is_fixed_form() || !input[..word_length(input)].contains(&b'_') {
         return None;
     }
     let (_, rest) = macro_word(cx, input)?;
@@ -94,7 +96,7 @@ fn may_be_type(cx: &ParseContext<'_>, word: Identifier, rest: Input<'_>) -> bool
     let entities = after_length(rest);
     let names_follow = entities.first().is_some_and(u8::is_ascii_alphabetic);
     // `integer4` is not a typing error, because a digit is typed on purpose.
-    let is_deliberate = spelling.iter().any(u8::is_ascii_digit) || cx.preprocessed() && is_prefixed_type(spelling);
+    let is_deliberate = spelling.iter().any(u8::is_ascii_digit) || cx.is_preprocessed() && is_prefixed_type(spelling);
     let is_slip = || !is_deliberate && is_almost_keyword(spelling);
     if !names_follow || spelling.len() < 2 || is_slip() {
         return false;
@@ -103,7 +105,7 @@ fn may_be_type(cx: &ParseContext<'_>, word: Identifier, rest: Input<'_>) -> bool
     let is_call = || entities.get(word_length(entities)) == Some(&b'(') && !entities.contains(&b',');
     let names = cx.names.borrow();
     let marked = names.text(word.name).bytes().any(|byte| byte.is_ascii_digit() || byte == b'_');
-    has_capitals(cx, word) || spelling.contains(&b'_') || cx.preprocessed() && (marked || !is_call())
+    has_capitals(cx, word) || spelling.contains(&b'_') || cx.is_preprocessed() && (marked || !is_call())
 }
 
 /// Returns whether a word is in capitals and consists of one letter and a type keyword, such as `WREAL` or `ZCOMPLEX`.
@@ -127,7 +129,7 @@ fn declaration_with_arguments<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Op
 
 /// Returns whether a word looks like a macro: the file is preprocessed and the word has capital letters.
 fn is_written_as_macro(cx: &ParseContext<'_>, word: Identifier) -> bool {
-    cx.preprocessed() && has_capitals(cx, word)
+    cx.is_preprocessed() && has_capitals(cx, word)
 }
 
 fn has_capitals(cx: &ParseContext<'_>, word: Identifier) -> bool {

@@ -8,7 +8,7 @@ use smallvec::{SmallVec, smallvec};
 use thin_vec::{ThinVec, thin_vec};
 
 use super::expression::{dotted_name, expression, intrinsic_operator};
-use super::lexical::{Input, ParseContext, Parsed, blank, fail, identifier, label, symbol, word_length};
+use super::lexical::{Input, ParseContext, Parsed, fail, identifier, label, skip_blank, symbol, word_length};
 use crate::ast::expression::{
     Argument, ArgumentList, ArgumentValue, Expression, ExpressionKind, Part, Reference, Section,
 };
@@ -22,7 +22,7 @@ pub(crate) fn reference<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
     loop {
         let after = match rest {
             [b'%', after @ ..] => after,
-            [b'.', after @ ..] if component_after_point(cx, rest) => after,
+            [b'.', after @ ..] if is_component_dot(cx, rest) => after,
             _ => return Ok((rest, Reference { parts })),
         };
         let (next, component) = part(cx, after)?;
@@ -55,12 +55,12 @@ fn part<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Part> {
         image = Some(Box::new(list));
         rest = next;
     }
-    Ok((blank(rest), Part { name, lists, image }))
+    Ok((skip_blank(rest), Part { name, lists, image }))
 }
 
 /// Skips the braces that instantiate a template procedure (F202Y), such as `{real, operator(+)}`, and returns the rest.
 fn after_instantiation<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Input<'i>> {
-    let contents = input.strip_prefix(b"{").filter(|_| !cx.fixed_form())?;
+    let contents = input.strip_prefix(b"{").filter(|_| !cx.is_fixed_form())?;
     let length = contents.iter().position(|&byte| !is_name_byte(byte) && !b" (),.:=<>+-*/".contains(&byte))?;
     // Without arguments it is more likely a slip: `b{i+1}`.
     contents[length..].strip_prefix(b"}").filter(|rest| rest.starts_with(b"("))
@@ -72,7 +72,7 @@ fn after_instantiation<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<In
 /// `.name` without a second dot is a component. `.name.` is an operator if it is intrinsic or if no name follows. It is
 /// a component if an intrinsic operator follows (`s.x.eq.y`). The remaining case (`a.b.c`) is a chain of components in
 /// files that declare records, and a defined operator in all other files.
-fn component_after_point(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
+fn is_component_dot(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     let Some((name, rest)) = dotted_name(input) else {
         return input.get(1).is_some_and(u8::is_ascii_alphabetic);
     };
@@ -112,7 +112,7 @@ fn list_between<'i>(
         cx.nested(rest, |inner| arguments(cx, inner))?
     };
     let (rest, ()) = symbol(close, rest)?;
-    Ok((blank(rest), ArgumentList { items, span: cx.span(input, rest) }))
+    Ok((skip_blank(rest), ArgumentList { items, span: cx.span(input, rest) }))
 }
 
 /// Parses one or more comma-separated items into a list without spare capacity.
@@ -138,7 +138,7 @@ pub(crate) fn argument<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i
     if input.first().is_some_and(u8::is_ascii_alphabetic) && matches!(input.get(word_length(input)), Some(b',' | b')'))
     {
         let (rest, name) = identifier(cx, input)?;
-        let value = Expression { kind: ExpressionKind::Reference(Reference::of_name(name)), span: name.span };
+        let value = Expression { kind: ExpressionKind::Reference(Reference::from_name(name)), span: name.span };
         return Ok((rest, Argument { keyword: None, value: ArgumentValue::Expression(value), span: name.span }));
     }
     let (rest, keyword) = match keyword_length(input) {

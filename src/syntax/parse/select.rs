@@ -96,7 +96,7 @@ fn guarded<'i>(cx: &ParseContext<'_>, input: Input<'i>, guard: TypeGuard) -> Par
 /// Parses R1150 select-rank-case-stmt.
 pub(super) fn rank<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
     let (rest, case) = if input.starts_with(b"(*)") {
-        (super::lexical::blank(&input[3..]), RankCase::Star)
+        (super::lexical::skip_blank(&input[3..]), RankCase::Star)
     } else if input.first() == Some(&b'(') {
         let (rest, rank) = parenthesised(cx, input, |inner| expression(cx, inner))?;
         (rest, RankCase::Rank(rank))

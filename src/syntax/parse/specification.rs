@@ -179,7 +179,7 @@ pub(super) fn use_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Pars
         true => comma_list(rest, |item| use_item(cx, item))?,
         false => (rest, Vec::new()),
     };
-    Ok((rest, StatementKind::Use { nature, module, only: has_only, items }))
+    Ok((rest, StatementKind::Use { nature, module, has_only, items }))
 }
 
 /// Parses R1411 rename, R1412 only.

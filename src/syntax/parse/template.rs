@@ -15,7 +15,7 @@ use crate::ast::statement::StatementKind;
 
 /// Parses a statement that belongs to templates or begins a generic subprogram. Returns `None` for any other statement.
 pub(super) fn template_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
-    if cx.fixed_form() || !matches!(input.first(), Some(b't' | b'r' | b'i' | b'd' | b'g')) {
+    if cx.is_fixed_form() || !matches!(input.first(), Some(b't' | b'r' | b'i' | b'd' | b'g')) {
         return None;
     }
     let after = |words| keyword(cx, words, input).ok().map(|(rest, ())| rest);
@@ -26,16 +26,16 @@ pub(super) fn template_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) ->
         return Some(template(cx, rest, true));
     }
     if let Some(rest) = after("require").map(|rest| optional("::", rest).0).filter(|rest| begins_name(rest)) {
-        return Some(kept(cx, rest, StatementKind::Require));
+        return Some(verbatim_statement(cx, rest, StatementKind::Require));
     }
     if let Some(rest) = after("instantiate").map(|rest| optional("::", rest).0).filter(|rest| begins_name(rest)) {
-        return Some(kept(cx, rest, StatementKind::Instantiate));
+        return Some(verbatim_statement(cx, rest, StatementKind::Instantiate));
     }
     if let Some(rest) = after("deferred").filter(|rest| begins_name(rest)) {
-        return Some(kept(cx, rest, StatementKind::Deferred));
+        return Some(verbatim_statement(cx, rest, StatementKind::Deferred));
     }
     if input.starts_with(b"type,") && is_deferred_type(cx, input) {
-        return Some(kept(cx, input, StatementKind::Deferred));
+        return Some(verbatim_statement(cx, input, StatementKind::Deferred));
     }
     let generic = after("generic").filter(|rest| unit::header_after_prefix(cx, rest));
     generic.map(|_| unit::header(cx, input))
@@ -54,11 +54,11 @@ fn template<'i>(cx: &ParseContext<'_>, input: Input<'i>, requirement: bool) -> P
         _ => (rest, Vec::new()),
     };
     let (rest, ()) = end_of_statement(rest)?;
-    Ok((rest, StatementKind::Template { requirement, name, parameters }))
+    Ok((rest, StatementKind::Template { is_requirement: requirement, name, parameters }))
 }
 
 /// Parses a statement whose text after the keyword is stored unchanged.
-fn kept<'i>(
+fn verbatim_statement<'i>(
     cx: &ParseContext<'_>,
     input: Input<'i>,
     kind: impl FnOnce(Name) -> StatementKind,

@@ -5,9 +5,11 @@
 
 use camfort_source::is_name_byte;
 
-use super::classify::after_brackets;
+use super::classify::after_parentheses;
 use super::expression::expression;
-use super::lexical::{Input, ParseContext, Parsed, blank, digits, fail, identifier, keyword, parenthesised, symbol};
+use super::lexical::{
+    Input, ParseContext, Parsed, digits, fail, identifier, keyword, parenthesised, skip_blank, symbol,
+};
 use super::reference::argument_list;
 use crate::ast::declaration::{IntrinsicType, KindSelector, Length, TypeSpec, TypeSpecKind};
 use crate::ast::expression::{ArgumentList, Expression, ExpressionKind, Literal, LiteralKind};
@@ -32,7 +34,7 @@ pub(crate) fn type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
     }
     let (rest, kind) = match intrinsic_keyword(cx, input) {
         Some((rest, base)) => intrinsic_after(cx, rest, base)?,
-        None => derived(cx, input)?,
+        None => derived_type_spec(cx, input)?,
     };
     Ok((rest, TypeSpec { kind, span: cx.span(input, rest) }))
 }
@@ -41,12 +43,12 @@ pub(crate) fn type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'
 /// `(a-h)` in `real (a-h)` is not taken for a kind.
 pub(crate) fn implicit_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpec> {
     match intrinsic_keyword(cx, input) {
-        Some((rest, base)) if rest.first() == Some(&b'(') && !bracket_after_bracket(rest) => {
+        Some((rest, base)) if rest.first() == Some(&b'(') && !has_second_group(rest) => {
             let kind = TypeSpecKind::Intrinsic { base, kind: None, length: None };
             Ok((rest, TypeSpec { kind, span: cx.span(input, rest) }))
         }
         Some(_) => type_spec(cx, input),
-        None => derived(cx, input)
+        None => derived_type_spec(cx, input)
             .map(|(rest, kind)| (rest, TypeSpec { kind, span: cx.span(input, rest) }))
             .or_else(|error| implicit_macro_type(cx, input).ok_or(error)),
     }
@@ -101,7 +103,7 @@ fn intrinsic_keyword<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Inp
 }
 
 /// Returns whether the parenthesised group that starts here is followed by a second group.
-fn bracket_after_bracket(input: Input<'_>) -> bool {
+fn has_second_group(input: Input<'_>) -> bool {
     let mut depth = 0usize;
     for (offset, byte) in input.iter().enumerate() {
         match byte {
@@ -191,7 +193,7 @@ fn char_selector_items<'i>(
 pub(crate) fn char_length<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Length> {
     match input.first() {
         Some(b'(') => parenthesised(cx, input, |inner| type_param_value(cx, inner)),
-        Some(b'*') => Ok((blank(&input[1..]), Length::Assumed)),
+        Some(b'*') => Ok((skip_blank(&input[1..]), Length::Assumed)),
         _ => {
             let (rest, value) = integer_constant(cx, input)?;
             Ok((rest, Length::Expression(Box::new(value))))
@@ -220,7 +222,7 @@ fn type_param_value<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, L
 }
 
 /// Parses the types that are not intrinsic: R703, F2023 `typeof` and `classof`, DEC RECORD.
-fn derived<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpecKind> {
+fn derived_type_spec<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, TypeSpecKind> {
     let begins = |words: &'static str, next: u8| match keyword(cx, words, input) {
         Ok((rest, ())) if rest.first() == Some(&next) => Some(rest),
         _ => None,
@@ -282,7 +284,7 @@ fn generic_type<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(Input<'i
     if !(matches!(&input[..open], b"type" | b"class") || several_kinds()) {
         return None;
     }
-    let after = after_brackets(input, open)?;
+    let after = after_parentheses(input, open)?;
     let mut depth = 0usize;
     let is_list = input[open..after].iter().any(|byte| {
         match byte {

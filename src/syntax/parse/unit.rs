@@ -8,7 +8,7 @@ use camfort_source::is_name_byte;
 
 use super::entity::generic_spec;
 use super::lexical::{
-    Input, ParseContext, Parsed, blank, comma_list, fail, identifier, keyword, optional, parenthesised, symbol,
+    Input, ParseContext, Parsed, comma_list, fail, identifier, keyword, optional, parenthesised, skip_blank, symbol,
     word_length,
 };
 use super::macro_word::macro_word;
@@ -49,12 +49,12 @@ pub(super) fn module<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
         let (after, _) = optional("::", after);
         if !after.is_empty() {
             let (rest, names) = comma_list(after, |item| identifier(cx, item))?;
-            return Ok((rest, StatementKind::ModuleProcedure { module: true, names }));
+            return Ok((rest, StatementKind::ModuleProcedure { has_module_keyword: true, names }));
         }
     }
     // `module KPP_REAL function f(x)`; in fixed form no blank shows where the name of a module would end.
     let is_after_macro = || macro_word(cx, rest).is_some_and(|(_, after)| header_after_prefix(cx, after));
-    if header_after_prefix(cx, rest) || !cx.fixed_form() && is_after_macro() {
+    if header_after_prefix(cx, rest) || !cx.is_fixed_form() && is_after_macro() {
         return header(cx, input);
     }
     let (rest, name) = identifier(cx, rest)?;
@@ -128,7 +128,8 @@ pub(super) fn header<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, 
     };
     let (rest, dummies) = dummy_arguments(cx, rest)?;
     let (rest, suffix) = suffix(cx, rest)?;
-    let subprogram = Box::new(Subprogram { prefixes, result_type, name, deferred, length, dummies, suffix });
+    let subprogram =
+        Box::new(Subprogram { prefixes, result_type, name, deferred_arguments: deferred, length, dummies, suffix });
     let kind = if is_function { StatementKind::Function(subprogram) } else { StatementKind::Subroutine(subprogram) };
     Ok((rest, kind))
 }
@@ -207,7 +208,7 @@ fn subprogram_ahead(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     };
     let length = word_length(rest);
     let has_name = length > 0 && !rest[0].is_ascii_digit();
-    has_name && (!cx.fixed_form() || dummies_ahead(&rest[length..]))
+    has_name && (!cx.is_fixed_form() || dummies_ahead(&rest[length..]))
 }
 
 /// Returns whether the text is a dummy argument list of names and `*`, with an optional `*length` before it and an
@@ -231,7 +232,7 @@ fn dummies_ahead(input: Input<'_>) -> bool {
 /// Parses the dummy arguments of R1530, R1535, R1541 with their parentheses, if there are any.
 fn dummy_arguments<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Vec<DummyArgument>> {
     match input {
-        [b'(', b')', ..] => Ok((blank(&input[2..]), Vec::new())),
+        [b'(', b')', ..] => Ok((skip_blank(&input[2..]), Vec::new())),
         [b'(', ..] => parenthesised(cx, input, |inner| comma_list(inner, |item| dummy_argument(cx, item))),
         _ => Ok((input, Vec::new())),
     }
@@ -254,7 +255,7 @@ fn suffix<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Suffix> {
             let (next, name) = identifier(cx, after)?;
             let (next, ()) = symbol(")", next)?;
             suffix.result = Some(name);
-            rest = blank(next);
+            rest = skip_blank(next);
         } else if let Some(after) = rest.strip_prefix(b"bind") {
             let (next, list) = argument_list(cx, after)?;
             suffix.bind = Some(list);

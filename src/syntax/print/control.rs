@@ -29,16 +29,16 @@ impl Writer<'_> {
     /// Prints a keyword followed by an expression in parentheses, as in `if (x)`.
     pub(super) fn condition(&mut self, keyword: &str, condition: &Expression) {
         self.put(keyword);
-        self.bracketed([condition], Self::expression);
+        self.parenthesised_list([condition], Self::expression);
     }
 
     /// Prints a statement that consists of a macro use. The name is in capitals, so that it is parsed as a macro again.
     pub(super) fn macro_statement(&mut self, call: &Reference) {
-        let start = self.out.len();
+        let start = self.output.len();
         self.reference(call);
         if let Some(name) = call.parts.first() {
             let length = self.names.text(name.name.name).len();
-            self.out[start..start + length].make_ascii_uppercase();
+            self.output[start..start + length].make_ascii_uppercase();
         }
     }
 
@@ -60,7 +60,7 @@ impl Writer<'_> {
     }
 
     pub(super) fn assigned_go_to(&mut self, variable: &Identifier, labels: &[u32]) {
-        self.named("go to", variable);
+        self.keyword_and_name("go to", variable);
         if !labels.is_empty() {
             self.put(", ");
             self.labels(labels);
@@ -70,7 +70,7 @@ impl Writer<'_> {
     pub(super) fn assign(&mut self, label: u32, variable: &Identifier) {
         self.put("assign ");
         self.number(label);
-        self.named(" to", variable);
+        self.keyword_and_name(" to", variable);
     }
 
     pub(super) fn arithmetic_if(&mut self, selector: &Expression, labels: &[u32]) {
@@ -80,7 +80,7 @@ impl Writer<'_> {
     }
 
     /// Prints `keyword (condition) action`, as in a one-line IF.
-    pub(super) fn governed(&mut self, keyword: &str, condition: &Expression, action: &Statement) {
+    pub(super) fn one_line_statement(&mut self, keyword: &str, condition: &Expression, action: &Statement) {
         self.condition(keyword, condition);
         self.put(" ");
         self.statement(&action.kind);
@@ -150,7 +150,7 @@ impl Writer<'_> {
         self.put("case ");
         match ranges.is_empty() {
             true => self.put("default"),
-            false => self.bracketed(ranges, Self::case_range),
+            false => self.parenthesised_list(ranges, Self::case_range),
         }
         self.trailing_name(name);
     }
@@ -160,11 +160,11 @@ impl Writer<'_> {
         match guard {
             TypeGuard::TypeIs(spec) => {
                 self.put("type is ");
-                self.bracketed([spec], Self::bare_type_spec);
+                self.parenthesised_list([spec], Self::bare_type_spec);
             }
             TypeGuard::ClassIs(spec) => {
                 self.put("class is ");
-                self.bracketed([spec], Self::bare_type_spec);
+                self.parenthesised_list([spec], Self::bare_type_spec);
             }
             TypeGuard::Default => self.put("class default"),
         }

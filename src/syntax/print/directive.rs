@@ -24,7 +24,7 @@ pub(super) fn directive_text(tree: &Tree, directives: &Directives, id: Directive
         (Some(DirectiveFault::UnknownName(word)), _) => format!("Not understood: Unknown directive '{word}'"),
         (Some(DirectiveFault::UnknownClause(word, _)), _) => format!("Not understood: Unknown clause '{word}'"),
         (Some(DirectiveFault::Syntax(reason)), _) => format!("Not understood: {reason}"),
-        (None, Some(region)) if !region.is_understood => {
+        (None, Some(region)) if !region.is_well_formed => {
             "Not analysed: a region of this nest is improperly nested or has a faulty directive".to_owned()
         }
         (None, Some(region)) if !region.statements.is_empty() => {
@@ -38,7 +38,7 @@ pub(super) fn directive_text(tree: &Tree, directives: &Directives, id: Directive
 
 fn clause_text(clause: &Clause, names: &NameTable) -> String {
     let values = clause.items.iter().map(|item| expression_text(item, names, Style::Bracketed));
-    let blocks = clause.blocks.iter().map(|block| format!("/{}/", names.text(block.name)));
+    let blocks = clause.common_blocks.iter().map(|block| format!("/{}/", names.text(block.name)));
     let items = values.chain(blocks).collect::<Vec<_>>().join(", ");
     match (clause.modifiers.as_str(), items.as_str()) {
         ("", "") => clause.name.to_owned(),

@@ -6,7 +6,7 @@ use crate::ast::expression::Expression;
 
 impl Writer<'_> {
     /// Prints the part of a declaration before its names: the keyword or type, the attributes, and `::`.
-    pub(super) fn head(&mut self, keyword: &str, attributes: &[Attribute]) {
+    pub(super) fn declaration_head(&mut self, keyword: &str, attributes: &[Attribute]) {
         self.put(keyword);
         self.attributes(attributes);
         self.put(" :: ");
@@ -41,13 +41,13 @@ impl Writer<'_> {
             Attribute::Deferred => self.put("deferred"),
             Attribute::Dimension(shape) => {
                 self.put("dimension");
-                if shape.assumed_rank || !shape.dimensions.is_empty() {
+                if shape.is_assumed_rank || !shape.dimensions.is_empty() {
                     self.shape(shape);
                 }
             }
             Attribute::Extends(parent) => {
                 self.put("extends");
-                self.bracketed([parent], Self::identifier);
+                self.parenthesised_list([parent], Self::identifier);
             }
             Attribute::External => self.put("external"),
             Attribute::Intent(Intent::In) => self.put("intent(in)"),
@@ -63,7 +63,7 @@ impl Writer<'_> {
             Attribute::Pass(argument) => {
                 self.put("pass");
                 if let Some(argument) = argument {
-                    self.bracketed([argument], Self::identifier);
+                    self.parenthesised_list([argument], Self::identifier);
                 }
             }
             Attribute::Pointer => self.put("pointer"),
@@ -72,7 +72,7 @@ impl Writer<'_> {
             Attribute::Public => self.put("public"),
             Attribute::Rank(rank) => {
                 self.put("rank");
-                self.bracketed([&**rank], Self::expression);
+                self.parenthesised_list([&**rank], Self::expression);
             }
             Attribute::Save => self.put("save"),
             Attribute::Sequence => self.put("sequence"),
@@ -88,9 +88,9 @@ impl Writer<'_> {
     }
 
     pub(super) fn shape(&mut self, shape: &ArraySpec) {
-        match shape.assumed_rank {
+        match shape.is_assumed_rank {
             true => self.put("(..)"),
-            false => self.bracketed(&shape.dimensions, Self::dimension),
+            false => self.parenthesised_list(&shape.dimensions, Self::dimension),
         }
     }
 
@@ -154,7 +154,9 @@ impl Writer<'_> {
         self.put("*");
         match length {
             Length::Expression(value) if is_number(value) => self.expression(value),
-            Length::Expression(_) | Length::Assumed | Length::Deferred => self.bracketed([length], Self::length),
+            Length::Expression(_) | Length::Assumed | Length::Deferred => {
+                self.parenthesised_list([length], Self::length)
+            }
         }
     }
 
@@ -171,7 +173,7 @@ impl Writer<'_> {
             GenericSpec::Name(name) | GenericSpec::DefinedIo(name) => self.identifier(name),
             GenericSpec::Operator(operator) => {
                 self.put("operator");
-                self.bracketed([operator], Self::identifier);
+                self.parenthesised_list([operator], Self::identifier);
             }
             GenericSpec::Assignment(_) => self.put("assignment(=)"),
         }

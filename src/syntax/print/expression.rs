@@ -14,7 +14,7 @@ impl Writer<'_> {
             ExpressionKind::Literal(literal) => self.literal(literal),
             ExpressionKind::Complex(parts) => {
                 let (real, imaginary) = &**parts;
-                self.bracketed([real, imaginary], Self::expression);
+                self.parenthesised_list([real, imaginary], Self::expression);
             }
             ExpressionKind::Reference(reference) => self.reference(reference),
             ExpressionKind::Substring(parent, range) => {
@@ -57,7 +57,7 @@ impl Writer<'_> {
             ExpressionKind::PercentFunction(name, argument) => {
                 self.put("%");
                 self.identifier(name);
-                self.bracketed([&**argument], Self::expression);
+                self.parenthesised_list([&**argument], Self::expression);
             }
             ExpressionKind::Star => self.put("*"),
             ExpressionKind::Nil => self.put(".nil."),
@@ -175,7 +175,7 @@ impl Writer<'_> {
     }
 
     pub(super) fn argument_list(&mut self, list: &ArgumentList) {
-        self.bracketed(&list.items, Self::argument);
+        self.parenthesised_list(&list.items, Self::argument);
     }
 
     /// Prints a parenthesised argument list, if there is one.

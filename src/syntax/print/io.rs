@@ -5,14 +5,14 @@ use crate::ast::input_output::{DEFINED_FILE_ITEMS, InputOutput, IoControl, IoOpe
 
 impl Writer<'_> {
     pub(super) fn input_output(&mut self, statement: &InputOutput) {
-        let InputOutput { operation, bracketed, control, items } = statement;
+        let InputOutput { operation, is_parenthesised: bracketed, control, items } = statement;
         self.put(operation.keywords());
         if *operation == IoOperation::DefineFile {
             return self.defined_files(statement);
         }
         if *bracketed && !control.is_empty() {
             self.put(" ");
-            self.bracketed(control, Self::control);
+            self.parenthesised_list(control, Self::control);
         } else if !control.is_empty() {
             self.put(" ");
             self.separated(control, Self::control);
@@ -20,7 +20,7 @@ impl Writer<'_> {
         }
         if matches!(operation, IoOperation::BufferIn | IoOperation::BufferOut) {
             self.put(" ");
-            self.bracketed(items, Self::expression);
+            self.parenthesised_list(items, Self::expression);
         } else if !items.is_empty() {
             self.put(" ");
             self.expressions(items);
@@ -42,7 +42,7 @@ impl Writer<'_> {
         {
             self.put(if position == 0 { " " } else { ", " });
             self.control(unit);
-            self.bracketed(items, Self::expression);
+            self.parenthesised_list(items, Self::expression);
         }
     }
 }

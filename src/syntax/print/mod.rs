@@ -76,26 +76,26 @@ pub enum BindingStrength {
 /// Returns a tree as free-form Fortran, in the encoding of its source.
 pub fn unparse(tree: &Tree) -> Vec<u8> {
     let mut writer = Writer::new(&tree.names, Style::Fortran);
-    writer.latin1 = std::str::from_utf8(&tree.source.cooked).is_err();
-    writer.out.reserve(tree.source.cooked.len() * 2);
+    writer.is_latin1 = std::str::from_utf8(&tree.source.cooked).is_err();
+    writer.output.reserve(tree.source.cooked.len() * 2);
     for (statement, depth) in tree.statements.iter().zip(depths(tree)) {
         writer.line(statement, depth.min(MAX_DEPTH));
     }
-    writer.out
+    writer.output
 }
 
 /// Returns the text of one expression.
 pub fn expression_text(expression: &Expression, names: &NameTable, style: Style) -> String {
     let mut writer = Writer::new(names, style);
     writer.expression(expression);
-    writer.text()
+    writer.into_text()
 }
 
 /// Returns the text of one statement without its label.
 pub fn statement_text(kind: &StatementKind, names: &NameTable, style: Style) -> String {
     let mut writer = Writer::new(names, style);
     writer.statement(kind);
-    writer.text()
+    writer.into_text()
 }
 
 /// Returns the nesting depth of each statement. A header or END has the depth of the code around its construct or unit.
@@ -132,29 +132,29 @@ struct Writer<'a> {
     names: &'a NameTable,
     style: Style,
     /// Whether the source is in Latin-1.
-    latin1: bool,
-    out: Vec<u8>,
+    is_latin1: bool,
+    output: Vec<u8>,
 }
 
 impl<'a> Writer<'a> {
     fn new(names: &'a NameTable, style: Style) -> Self {
-        Writer { names, style, latin1: false, out: Vec::new() }
+        Writer { names, style, is_latin1: false, output: Vec::new() }
     }
 
-    fn text(self) -> String {
-        String::from_utf8_lossy(&self.out).into_owned()
+    fn into_text(self) -> String {
+        String::from_utf8_lossy(&self.output).into_owned()
     }
 
     fn put(&mut self, text: &str) {
-        if self.latin1 && !text.is_ascii() {
+        if self.is_latin1 && !text.is_ascii() {
             let bytes = text.chars().map(|character| u8::try_from(character).ok()).collect::<Option<Vec<u8>>>();
             match bytes {
                 // Only text that is not UTF-8 was read as Latin-1.
-                Some(bytes) if std::str::from_utf8(&bytes).is_err() => return self.out.extend(bytes),
+                Some(bytes) if std::str::from_utf8(&bytes).is_err() => return self.output.extend(bytes),
                 _ => {}
             }
         }
-        self.out.extend_from_slice(text.as_bytes());
+        self.output.extend_from_slice(text.as_bytes());
     }
 
     fn name(&mut self, name: Name) {
@@ -185,7 +185,11 @@ impl<'a> Writer<'a> {
     }
 
     /// Prints the items with `, ` between them, in parentheses.
-    fn bracketed<'t, T: 't>(&mut self, items: impl IntoIterator<Item = &'t T>, write: impl FnMut(&mut Self, &'t T)) {
+    fn parenthesised_list<'t, T: 't>(
+        &mut self,
+        items: impl IntoIterator<Item = &'t T>,
+        write: impl FnMut(&mut Self, &'t T),
+    ) {
         self.put("(");
         self.separated(items, write);
         self.put(")");
@@ -196,14 +200,14 @@ impl<'a> Writer<'a> {
     }
 
     /// Prints a keyword and a name.
-    fn named(&mut self, keyword: &str, name: &Identifier) {
+    fn keyword_and_name(&mut self, keyword: &str, name: &Identifier) {
         self.put(keyword);
         self.put(" ");
         self.identifier(name);
     }
 
     /// Prints a name between slashes.
-    fn slashed(&mut self, name: &Identifier) {
+    fn slashed_name(&mut self, name: &Identifier) {
         self.put("/");
         self.identifier(name);
         self.put("/");
@@ -218,7 +222,7 @@ impl<'a> Writer<'a> {
     }
 
     fn labels(&mut self, labels: &[u32]) {
-        self.bracketed(labels, |writer, label| writer.number(label));
+        self.parenthesised_list(labels, |writer, label| writer.number(label));
     }
 
     /// Prints a statement with its label, on a line of its own.
@@ -227,7 +231,7 @@ impl<'a> Writer<'a> {
             self.number(label);
             self.put(" ");
         }
-        self.out.resize(self.out.len() + 2 * depth, b' ');
+        self.output.resize(self.output.len() + 2 * depth, b' ');
         self.construct_name(statement);
         self.statement(&statement.kind);
         self.put("\n");

@@ -12,7 +12,7 @@ impl Writer<'_> {
         self.type_spec(&declaration.type_spec);
         match declaration.type_spec.is_record() {
             true => self.put(" "),
-            false => self.head("", &declaration.attributes),
+            false => self.declaration_head("", &declaration.attributes),
         }
         self.entities(&declaration.entities);
     }
@@ -41,7 +41,7 @@ impl Writer<'_> {
         }
         self.entities(entities);
         self.put(if entities.is_empty() || blocks.is_empty() { "" } else { ", " });
-        self.separated(blocks, Self::slashed);
+        self.separated(blocks, Self::slashed_name);
         self.put(if entities.is_empty() || generics.is_empty() { "" } else { ", " });
         self.separated(generics, Self::generic_spec);
     }
@@ -49,7 +49,7 @@ impl Writer<'_> {
     /// Prints R851 parameter-stmt.
     pub(super) fn parameters(&mut self, constants: &[(Identifier, Expression)]) {
         self.put("parameter ");
-        self.bracketed(constants, |writer, (name, value)| {
+        self.parenthesised_list(constants, |writer, (name, value)| {
             writer.identifier(name);
             writer.put(" = ");
             writer.expression(value);
@@ -130,7 +130,7 @@ impl Writer<'_> {
                 self.put("implicit none");
                 if !restricted.is_empty() {
                     self.put(" ");
-                    self.bracketed(restricted, Self::identifier);
+                    self.parenthesised_list(restricted, Self::identifier);
                 }
             }
             ImplicitRule::Types(types) => {
@@ -138,16 +138,16 @@ impl Writer<'_> {
                 self.separated(types, |writer, (spec, letters)| {
                     writer.type_spec(spec);
                     writer.put(" ");
-                    writer.bracketed(letters, Self::letter_range);
+                    writer.parenthesised_list(letters, Self::letter_range);
                 });
             }
         }
     }
 
     fn letter_range(&mut self, (first, last): &(u8, u8)) {
-        self.out.push(*first);
+        self.output.push(*first);
         if first != last {
-            self.out.extend([b'-', *last]);
+            self.output.extend([b'-', *last]);
         }
     }
 

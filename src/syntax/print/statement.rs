@@ -8,21 +8,21 @@ impl Writer<'_> {
     pub(super) fn statement(&mut self, kind: &StatementKind) {
         use StatementKind as Kind;
         match kind {
-            Kind::Program(name) => self.named("program", name),
-            Kind::Module(name) => self.named("module", name),
+            Kind::Program(name) => self.keyword_and_name("program", name),
+            Kind::Module(name) => self.keyword_and_name("module", name),
             Kind::Submodule { name, ancestor, parent } => self.submodule(name, ancestor, parent),
             Kind::BlockData(name) => self.with_name("block data", name),
             Kind::Subroutine(subprogram) => self.subprogram("subroutine", subprogram),
             Kind::Function(subprogram) => self.subprogram("function", subprogram),
-            Kind::ModuleProcedure { module, names } => {
+            Kind::ModuleProcedure { has_module_keyword: module, names } => {
                 self.put(if *module { "module procedure " } else { "procedure :: " });
                 self.identifiers(names);
             }
             Kind::Entry { name, dummies, suffix } => self.entry(name, dummies, suffix),
             Kind::Contains => self.put("contains"),
-            Kind::End { of: end_kind, options, name } => self.end(*end_kind, options, name),
+            Kind::End { kind: end_kind, options, name } => self.end(*end_kind, options, name),
 
-            Kind::Use { nature, module, only: has_only, items } => self.use_statement(nature, module, *has_only, items),
+            Kind::Use { nature, module, has_only, items } => self.use_statement(nature, module, *has_only, items),
             Kind::Import { mode, names } => self.import(mode, names),
             Kind::Implicit(rule) => self.implicit(rule),
             Kind::TypeDeclaration(declaration) => self.type_declaration(declaration),
@@ -39,7 +39,7 @@ impl Writer<'_> {
             Kind::Namelist(groups) => self.groups("namelist", groups),
             Kind::Equivalence(sets) => {
                 self.put("equivalence ");
-                self.separated(sets, |writer, set| writer.bracketed(set, Self::reference));
+                self.separated(sets, |writer, set| writer.parenthesised_list(set, Self::reference));
             }
             Kind::Interface { is_abstract, generic } => self.interface(*is_abstract, generic),
             Kind::DerivedType { attributes, name, parameters } => self.derived_type(attributes, name, parameters),
@@ -58,13 +58,13 @@ impl Writer<'_> {
                 self.separated(values, Self::enumerator);
             }
             Kind::EnumerationType { attributes, name } => {
-                self.head("enumeration type", attributes);
+                self.declaration_head("enumeration type", attributes);
                 self.identifier(name);
             }
-            Kind::Template { requirement, name, parameters } => {
+            Kind::Template { is_requirement: requirement, name, parameters } => {
                 self.put(if *requirement { "requirement " } else { "template " });
                 self.identifier(name);
-                self.bracketed(parameters, Self::identifier);
+                self.parenthesised_list(parameters, Self::identifier);
             }
             Kind::Require(text) => self.keyword_and_text("require ", *text),
             Kind::Instantiate(text) => self.keyword_and_text("instantiate ", *text),
@@ -94,7 +94,7 @@ impl Writer<'_> {
             Kind::Deallocate { objects, options } => self.allocation("deallocate", None, objects, options),
             Kind::Nullify(objects) => {
                 self.put("nullify ");
-                self.bracketed(objects, Self::reference);
+                self.parenthesised_list(objects, Self::reference);
             }
             Kind::GoTo(label) => {
                 self.put("go to ");
@@ -108,7 +108,7 @@ impl Writer<'_> {
             Kind::Cycle(name) => self.with_name("cycle", name),
             Kind::Exit(name) => self.with_name("exit", name),
             Kind::Return(value) => self.with_value("return", value.as_deref()),
-            Kind::Stop { error, code, quiet } => self.stop(*error, code.as_deref(), quiet.as_deref()),
+            Kind::Stop { is_error_stop: error, code, quiet } => self.stop(*error, code.as_deref(), quiet.as_deref()),
             Kind::Pause(value) => self.with_value("pause", value.as_deref()),
             Kind::InputOutput(statement) => self.input_output(statement),
             Kind::ImageControl { keywords, arguments } => {
@@ -116,7 +116,7 @@ impl Writer<'_> {
                 self.optional_arguments(arguments);
             }
 
-            Kind::If { condition, action } => self.governed("if ", condition, action),
+            Kind::If { condition, action } => self.one_line_statement("if ", condition, action),
             Kind::IfThen(condition) => {
                 self.condition("if ", condition);
                 self.put(" then");
@@ -133,7 +133,7 @@ impl Writer<'_> {
             Kind::TypeGuard(guard, name) => self.type_guard(guard, name),
             Kind::SelectRank(selector) => self.selector("select rank ", selector),
             Kind::RankCase(case, name) => self.rank_case(case, name),
-            Kind::Where { mask, action } => self.governed("where ", mask, action),
+            Kind::Where { mask, action } => self.one_line_statement("where ", mask, action),
             Kind::WhereConstruct(mask) => self.condition("where ", mask),
             Kind::ElseWhere(mask, name) => self.else_where(mask.as_ref(), name),
             Kind::Forall { header, action } => {
@@ -148,7 +148,7 @@ impl Writer<'_> {
             }
             Kind::Associate(associations) => {
                 self.put("associate ");
-                self.bracketed(associations, Self::association_of_name);
+                self.parenthesised_list(associations, Self::association_of_name);
             }
             Kind::Block => self.put("block"),
             Kind::Critical(options) => {

@@ -18,7 +18,7 @@ pub fn tree_text(tree: &Tree) -> String {
     let directives = Directives::parse(tree);
     let mut pending = directives.all.iter_enumerated().peekable();
     let mut write_directives = |text: &mut String, next: usize, depth: usize| {
-        while let Some((id, directive)) = pending.next_if(|(_, directive)| directive.next.index() <= next) {
+        while let Some((id, directive)) = pending.next_if(|(_, directive)| directive.next_statement.index() <= next) {
             let (_, start, _) = tree.source.texts.locate(directive.lines[0]);
             let location = format!("{}:{}", start.line, start.column);
             let indentation = "  ".repeat(depth.min(MAX_DEPTH));
@@ -36,12 +36,12 @@ pub fn tree_text(tree: &Tree) -> String {
         writer.construct_name(statement);
         if let StatementKind::Unparsed(_) = statement.kind {
             let cooked = tree.source.statements.get(id).map_or(&b""[..], |logical| tree.source.text(logical));
-            writer.out.extend_from_slice(cooked);
+            writer.output.extend_from_slice(cooked);
             writer.put(&format!("\n{:<8} {indentation}  ", ""));
         }
         writer.statement(&statement.kind);
         // Writing to a string does not fail.
-        let _ = writeln!(text, "{location:<8} {indentation}{form}  {label}{}", writer.text());
+        let _ = writeln!(text, "{location:<8} {indentation}{form}  {label}{}", writer.into_text());
     }
     write_directives(&mut text, tree.statements.len(), 0);
     text

@@ -17,15 +17,15 @@ impl Writer<'_> {
             TypeSpecKind::TypeStar => self.put("type(*)"),
             TypeSpecKind::TypeOfIntrinsic(inner) => {
                 self.put("type");
-                self.bracketed([&**inner], Self::type_spec);
+                self.parenthesised_list([&**inner], Self::type_spec);
             }
             TypeSpecKind::TypeOf(value) => {
                 self.put("typeof");
-                self.bracketed([&**value], Self::expression);
+                self.parenthesised_list([&**value], Self::expression);
             }
             TypeSpecKind::ClassOf(value) => {
                 self.put("classof");
-                self.bracketed([&**value], Self::expression);
+                self.parenthesised_list([&**value], Self::expression);
             }
             TypeSpecKind::Generic(text) => self.name(*text),
             TypeSpecKind::Record(_) => {
@@ -76,7 +76,7 @@ impl Writer<'_> {
     /// Prints the `/name/` of a DEC RECORD statement.
     pub(super) fn structure_name(&mut self, spec: &TypeSpec) {
         if let TypeSpecKind::Record(name) = &spec.kind {
-            self.slashed(name);
+            self.slashed_name(name);
         }
     }
 
@@ -115,10 +115,10 @@ impl Writer<'_> {
 
     /// Prints R727 derived-type-stmt.
     pub(super) fn derived_type(&mut self, attributes: &[Attribute], name: &Identifier, parameters: &[Identifier]) {
-        self.head("type", attributes);
+        self.declaration_head("type", attributes);
         self.identifier(name);
         if !parameters.is_empty() {
-            self.bracketed(parameters, Self::identifier);
+            self.parenthesised_list(parameters, Self::identifier);
         }
     }
 
@@ -135,7 +135,7 @@ impl Writer<'_> {
             Some(TypeSpecOrName::Type(spec)) => self.type_spec(spec),
             None => {}
         }
-        self.head(")", attributes);
+        self.declaration_head(")", attributes);
         self.entities(entities);
     }
 
@@ -148,15 +148,15 @@ impl Writer<'_> {
     ) {
         self.put("procedure");
         if let Some(interface) = interface {
-            self.bracketed([interface], Self::identifier);
+            self.parenthesised_list([interface], Self::identifier);
         }
-        self.head("", attributes);
+        self.declaration_head("", attributes);
         self.separated(bindings, Self::binding);
     }
 
     /// Prints R751 type-bound-generic-stmt, R1510 generic-stmt.
     pub(super) fn generic(&mut self, attributes: &[Attribute], spec: &GenericSpec, targets: &[Identifier]) {
-        self.head("generic", attributes);
+        self.declaration_head("generic", attributes);
         self.generic_spec(spec);
         self.put(" => ");
         self.identifiers(targets);
@@ -170,7 +170,7 @@ impl Writer<'_> {
                 self.attributes(attributes);
             }
             Some(name) => {
-                self.head("enum", attributes);
+                self.declaration_head("enum", attributes);
                 self.identifier(name);
             }
         }
@@ -181,7 +181,7 @@ impl Writer<'_> {
         self.put("structure");
         if let Some(name) = name {
             self.put(" ");
-            self.slashed(name);
+            self.slashed_name(name);
         }
         if !entities.is_empty() {
             self.put(" ");

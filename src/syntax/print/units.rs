@@ -4,7 +4,7 @@ use super::Writer;
 use crate::ast::declaration::{DummyArgument, GenericSpec, Prefix};
 use crate::ast::expression::ArgumentList;
 use crate::ast::names::Identifier;
-use crate::ast::statement::{EndOf, Subprogram, Suffix};
+use crate::ast::statement::{EndKind, Subprogram, Suffix};
 use crate::nesting::unbalanced::end_text;
 
 impl Writer<'_> {
@@ -16,7 +16,7 @@ impl Writer<'_> {
             self.put(":");
             self.identifier(parent);
         }
-        self.named(")", name);
+        self.keyword_and_name(")", name);
     }
 
     /// Prints R1503 interface-stmt.
@@ -30,15 +30,15 @@ impl Writer<'_> {
 
     /// Prints R1541 entry-stmt.
     pub(super) fn entry(&mut self, name: &Identifier, dummies: &[DummyArgument], suffix: &Suffix) {
-        self.named("entry", name);
+        self.keyword_and_name("entry", name);
         self.dummies(dummies);
         self.suffix(suffix);
     }
 
-    pub(super) fn end(&mut self, end_kind: Option<EndOf>, options: &Option<ArgumentList>, name: &Option<Identifier>) {
+    pub(super) fn end(&mut self, end_kind: Option<EndKind>, options: &Option<ArgumentList>, name: &Option<Identifier>) {
         let Some(end_kind) = end_kind else { return self.put("end") };
         self.put(&end_text(end_kind).to_ascii_lowercase());
-        if end_kind == EndOf::Team {
+        if end_kind == EndKind::Team {
             self.optional_arguments(options);
         }
         self.trailing_name(name);
@@ -54,10 +54,10 @@ impl Writer<'_> {
             self.type_spec(spec);
             self.put(" ");
         }
-        self.named(keyword, &subprogram.name);
-        if !subprogram.deferred.is_empty() {
+        self.keyword_and_name(keyword, &subprogram.name);
+        if !subprogram.deferred_arguments.is_empty() {
             self.put("{");
-            self.identifiers(&subprogram.deferred);
+            self.identifiers(&subprogram.deferred_arguments);
             self.put("}");
         }
         if let Some(length) = &subprogram.length {
@@ -86,7 +86,7 @@ impl Writer<'_> {
     }
 
     fn dummies(&mut self, dummies: &[DummyArgument]) {
-        self.bracketed(dummies, |writer, dummy| match dummy {
+        self.parenthesised_list(dummies, |writer, dummy| match dummy {
             DummyArgument::Name(name) => writer.identifier(name),
             DummyArgument::Star => writer.put("*"),
         });
@@ -96,7 +96,7 @@ impl Writer<'_> {
     fn suffix(&mut self, suffix: &Suffix) {
         if let Some(result) = &suffix.result {
             self.put(" result");
-            self.bracketed([result], Self::identifier);
+            self.parenthesised_list([result], Self::identifier);
         }
         if let Some(bind) = &suffix.bind {
             self.put(" bind");

@@ -63,7 +63,7 @@ pub enum Access {
 
 impl Access {
     /// Returns whether this access requires a variable, as opposed to a function reference or a value.
-    pub fn is_of_variable(self) -> bool {
+    pub fn requires_variable(self) -> bool {
         match self {
             Access::Assigned
             | Access::PointerAssigned
@@ -92,7 +92,7 @@ impl Access {
 
     /// Returns whether this access is to a data object or a called procedure. The names of those entities are valid
     /// even without a declaration.
-    pub fn is_of_object(self) -> bool {
+    pub fn is_object_access(self) -> bool {
         match self {
             Access::Bound | Access::Declared | Access::Named => false,
             Access::Read

@@ -33,7 +33,7 @@ pub(super) fn walk_subprogram<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, subp
     }
     subprogram.result_type.iter().for_each(|type_spec| walk_type_spec(visitor, type_spec));
     walk_heading(visitor, subprogram.name, &subprogram.dummies, &subprogram.suffix);
-    walk_names(visitor, &subprogram.deferred, Access::Declared);
+    walk_names(visitor, &subprogram.deferred_arguments, Access::Declared);
     subprogram.length.iter().for_each(|length| walk_length(visitor, length));
 }
 

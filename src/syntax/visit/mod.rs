@@ -57,7 +57,7 @@ pub fn walk_statement<'t, V: StatementVisitor<'t> + ?Sized>(visitor: &mut V, kin
         Kind::Return(value) | Kind::Pause(value) => {
             value.iter().for_each(|value| visitor.expression(value, Access::Read));
         }
-        Kind::Stop { error: _, code, quiet } => {
+        Kind::Stop { is_error_stop: _, code, quiet } => {
             code.iter().chain(quiet).for_each(|value| visitor.expression(value, Access::Read));
         }
         Kind::InputOutput(io) => walk_input_output(visitor, io),
@@ -74,7 +74,7 @@ pub fn walk_statement<'t, V: StatementVisitor<'t> + ?Sized>(visitor: &mut V, kin
         }
         Kind::GoTo(_) | Kind::Continue | Kind::Format(_) => {}
         Kind::Cycle(name) | Kind::Exit(name) => walk_names(visitor, name, Access::Named),
-        Kind::Unparsed(_) => visitor.not_understood(),
+        Kind::Unparsed(_) => visitor.unparsed_statement(),
 
         Kind::IfThen(value) | Kind::SelectCase(value) | Kind::WhereConstruct(value) => {
             visitor.expression(value, Access::Read);
@@ -119,15 +119,15 @@ pub fn walk_statement<'t, V: StatementVisitor<'t> + ?Sized>(visitor: &mut V, kin
         }
         Kind::BlockData(name) => walk_names(visitor, name, Access::Declared),
         Kind::Subroutine(subprogram) | Kind::Function(subprogram) => walk_subprogram(visitor, subprogram),
-        Kind::ModuleProcedure { module: _, names } => walk_names(visitor, names, Access::Named),
+        Kind::ModuleProcedure { has_module_keyword: _, names } => walk_names(visitor, names, Access::Named),
         Kind::Entry { name, dummies, suffix } => walk_heading(visitor, *name, dummies, suffix),
         Kind::Contains => {}
-        Kind::End { of: _, options, name } => {
+        Kind::End { kind: _, options, name } => {
             options.iter().for_each(|options| walk_option_list(visitor, options));
             walk_names(visitor, name, Access::Named);
         }
 
-        Kind::Use { nature: _, module, only: _, items } => {
+        Kind::Use { nature: _, module, has_only: _, items } => {
             visitor.name(*module, Access::Named);
             items.iter().for_each(|item| walk_use_item(visitor, item));
         }
@@ -162,7 +162,7 @@ pub fn walk_statement<'t, V: StatementVisitor<'t> + ?Sized>(visitor: &mut V, kin
             walk_attributes(visitor, attributes);
             walk_names(visitor, [name].into_iter().chain(parameters), Access::Declared);
         }
-        Kind::Template { requirement: _, name, parameters } => {
+        Kind::Template { is_requirement: _, name, parameters } => {
             walk_names(visitor, [name].into_iter().chain(parameters), Access::Declared);
         }
         // The contents of these statements are not analysed.
@@ -241,20 +241,20 @@ impl<'t> StatementVisitor<'t> for ReferenceWalker<'_, 't> {
     }
 
     /// An unparsed statement has no known references.
-    fn not_understood(&mut self) {}
+    fn unparsed_statement(&mut self) {}
 }
 
 /// Calls `visit` with every expression of a statement, in source order and outermost first.
 pub fn walk_expressions<'t>(names: &'t NameTable, kind: &'t StatementKind, visit: &mut dyn FnMut(&'t Expression)) {
-    walk_statement(&mut Expressions { names, visit }, kind);
+    walk_statement(&mut ExpressionWalker { names, visit }, kind);
 }
 
-struct Expressions<'v, 't> {
+struct ExpressionWalker<'v, 't> {
     names: &'t NameTable,
     visit: &'v mut dyn FnMut(&'t Expression),
 }
 
-impl<'t> Visitor<'t> for Expressions<'_, 't> {
+impl<'t> Visitor<'t> for ExpressionWalker<'_, 't> {
     fn name(&mut self, _: Identifier, _: Access) {}
 
     fn reference(&mut self, reference: &'t Reference, access: Access) {
@@ -267,7 +267,7 @@ impl<'t> Visitor<'t> for Expressions<'_, 't> {
     }
 }
 
-impl<'t> StatementVisitor<'t> for Expressions<'_, 't> {
+impl<'t> StatementVisitor<'t> for ExpressionWalker<'_, 't> {
     fn names(&self) -> &'t NameTable {
         self.names
     }
@@ -277,23 +277,23 @@ impl<'t> StatementVisitor<'t> for Expressions<'_, 't> {
     }
 
     /// An unparsed statement has no known expressions.
-    fn not_understood(&mut self) {}
+    fn unparsed_statement(&mut self) {}
 }
 
 /// Calls `visit` with an expression and every expression inside it, in source order and outermost first.
 pub fn walk_subexpressions<'t>(expression: &'t Expression, visit: &mut dyn FnMut(&'t Expression)) {
-    Subexpressions(visit).expression(expression, Access::Read);
+    SubexpressionWalker(visit).expression(expression, Access::Read);
 }
 
 /// Calls `visit` with every expression inside the subscripts and arguments of a reference, outermost first.
 pub fn walk_indices<'t>(reference: &'t Reference, visit: &mut dyn FnMut(&'t Expression)) {
-    walk_reference(&mut Subexpressions(visit), reference, Access::Read);
+    walk_reference(&mut SubexpressionWalker(visit), reference, Access::Read);
 }
 
 /// A visitor that receives every expression, whatever its access mode.
-struct Subexpressions<'v, 't>(&'v mut dyn FnMut(&'t Expression));
+struct SubexpressionWalker<'v, 't>(&'v mut dyn FnMut(&'t Expression));
 
-impl<'t> Visitor<'t> for Subexpressions<'_, 't> {
+impl<'t> Visitor<'t> for SubexpressionWalker<'_, 't> {
     fn name(&mut self, _: Identifier, _: Access) {}
 
     fn reference(&mut self, reference: &'t Reference, access: Access) {

@@ -32,5 +32,5 @@ pub trait StatementVisitor<'t>: Visitor<'t> {
 
     /// Visits a statement that could not be parsed. The statement may read or change any variable that occurs in its
     /// text.
-    fn not_understood(&mut self);
+    fn unparsed_statement(&mut self);
 }

@@ -82,17 +82,17 @@ pub fn verdicts(text: &str, name: &str) -> Verdicts {
     let path = Path::new(name).with_extension("f90");
     let project = Project::load(&[], SourceOptions::default());
     let view = project.view(&path, text.as_bytes());
-    assert!(view.not_understood().is_empty(), "{:?}\n{text}", view.not_understood());
+    assert!(view.unparsed_statements().is_empty(), "{:?}\n{text}", view.unparsed_statements());
     let options = ShapeOptions {
         solver: DecisionProcedure::Z3,
-        possible: true,
+        report_possible: true,
         facts: Vec::new(),
         describe_reads: None,
         rules: RULES,
         levels: Levels::default(),
     };
     let session = Session::<Shapes>::new(&project, options.clone());
-    let dump = session.ask(|shapes, context| shapes.dump(&view, &context.summaries, DecisionProcedure::Z3));
+    let dump = session.query(|shapes, context| shapes.dump(&view, &context.summaries, DecisionProcedure::Z3));
     let mut results = Verdicts { of: of_dump(&dump), ..Verdicts::default() };
     for (line, verdict) in &results.of {
         let lines = verdict.guilty().filter_map(|obligation| obligation.of_procedure()).collect();

@@ -64,7 +64,7 @@ fn places(reads: &[Told], dimension: usize) -> Vec<i64> {
     };
     let origin = [DecodedIndex::Offset(Direction::Usual, 0), DecodedIndex::Fixed(1)];
     let indices: BTreeSet<DecodedIndex> = read.iter().flat_map(neighbours).chain(origin).collect();
-    indices.into_iter().filter_map(DecodedIndex::code).collect()
+    indices.into_iter().filter_map(DecodedIndex::encode).collect()
 }
 
 /// All points of a product.
@@ -97,7 +97,7 @@ pub fn judge(kernel: &Kernel, source: &str, name: &str) {
     let source = &*[&[source.to_string()], kernel.others.as_slice()].concat().join("! in another file:\n");
     let kernel_source = source.split("! in another file:\n").next().unwrap_or(source);
     let view = project.view(Path::new(name), kernel_source.as_bytes());
-    assert!(view.not_understood().is_empty(), "{:?}\n{source}", view.not_understood());
+    assert!(view.unparsed_statements().is_empty(), "{:?}\n{source}", view.unparsed_statements());
     let result = analyse::<Infer>(&view, InferOptions::default());
     let mut specifications_by_array: BTreeMap<String, Vec<&InferredSpecification>> = BTreeMap::new();
     // The functions of a kernel are point procedures, with specifications of their own.
@@ -112,7 +112,7 @@ pub fn judge(kernel: &Kernel, source: &str, name: &str) {
         let points = product((0..reads[0].len()).map(|dimension| places(&decoded_reads, dimension)));
         let is_read = |point: &Vec<i64>| {
             let matches_index =
-                |(index, code): (&Option<DecodedIndex>, &i64)| index.is_none_or(|index| index.code() == Some(*code));
+                |(index, code): (&Option<DecodedIndex>, &i64)| index.is_none_or(|index| index.encode() == Some(*code));
             decoded_reads.iter().any(|read| read.iter().zip(point).all(matches_index))
         };
         let specifications = specifications_by_array.remove(array).unwrap_or_default();
@@ -136,7 +136,7 @@ pub fn judge(kernel: &Kernel, source: &str, name: &str) {
             assert_eq!(specification.read_once, is_read_once, "{}", context());
             assert_eq!(specification.approximation, Approximation::Exact, "{}", context());
             let region = specification.region.to_index();
-            let counterexample = points.iter().find(|point| region.holds(point) != is_read(point));
+            let counterexample = points.iter().find(|point| region.contains(point) != is_read(point));
             assert_eq!(counterexample, None, "{}", context());
         }
     }

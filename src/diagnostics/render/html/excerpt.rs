@@ -43,7 +43,7 @@ struct StyledText {
     class: &'static str,
 }
 
-fn class(mark: &Mark) -> &'static str {
+fn css_class(mark: &Mark) -> &'static str {
     if mark.is_primary { "suspect" } else { "evidence" }
 }
 
@@ -69,10 +69,10 @@ pub(super) fn excerpts(root: &Path, texts: &SourceTexts, finding: &Finding) -> V
         let follows_gap = |number: u32| numbers.first() != Some(&number) && !numbers.contains(&(number - 1));
         FileExcerpt {
             path: (!is_finding_file).then(|| printable(&paths::relative_text(root, &text.path)).into_owned()),
-            lines: numbers.iter().map(|&number| line(text, number, follows_gap(number), &marks)).collect(),
+            lines: numbers.iter().map(|&number| excerpt_line(text, number, follows_gap(number), &marks)).collect(),
         }
     };
-    files.filter(|&path| seen.insert(path)).filter_map(|path| texts.of_path(path)).map(excerpt).collect()
+    files.filter(|&path| seen.insert(path)).filter_map(|path| texts.find_by_path(path)).map(excerpt).collect()
 }
 
 fn lines_around(text: &SourceText, location: &Location) -> std::ops::RangeInclusive<u32> {
@@ -80,13 +80,13 @@ fn lines_around(text: &SourceText, location: &Location) -> std::ops::RangeInclus
     location.start.line.saturating_sub(CONTEXT_LINES).max(1)..=last.saturating_add(CONTEXT_LINES).min(text.line_count())
 }
 
-fn line(text: &SourceText, number: u32, follows_gap: bool, marks: &[&Mark]) -> ExcerptLine {
+fn excerpt_line(text: &SourceText, number: u32, follows_gap: bool, marks: &[&Mark]) -> ExcerptLine {
     let source = String::from_utf8_lossy(text.line(number)).replace('\t', " ");
     let mut segments: Vec<StyledText> = Vec::new();
     for (column, character) in (1..).zip(printable(source.trim_end()).chars().take(MAX_LINE_LENGTH)) {
         let position = LineColumn { line: number, column };
         let mark = marks.iter().find(|mark| (mark.location.start..mark.location.end).contains(&position));
-        let class = mark.map_or("", |mark| class(mark));
+        let class = mark.map_or("", |mark| css_class(mark));
         match segments.last_mut() {
             Some(last) if last.class == class => last.text.push(character),
             _ => segments.push(StyledText { text: character.to_string(), class }),
@@ -94,7 +94,7 @@ fn line(text: &SourceText, number: u32, follows_gap: bool, marks: &[&Mark]) -> E
     }
     let label = |mark: &&Mark| {
         let indentation = (mark.location.start.column.saturating_sub(1) as usize).min(MAX_LINE_LENGTH);
-        StyledText { text: format!("{:indentation$}└ {}", "", printable(&mark.label)), class: class(mark) }
+        StyledText { text: format!("{:indentation$}└ {}", "", printable(&mark.label)), class: css_class(mark) }
     };
     let labelled = marks.iter().filter(|mark| mark.location.start.line == number && !mark.label.is_empty());
     ExcerptLine { number, follows_gap, segments, labels: labelled.map(label).collect() }

@@ -22,7 +22,7 @@ use crate::{ComparisonSide, Finding, Rule, StatementComparison, paths};
 pub(super) const HEAD: &str = include_str!("head.html");
 
 /// Renders the findings of one file that have the `selected` indices. Paths are shown relative to `root`.
-pub(super) fn findings(
+pub(super) fn render_findings(
     root: &Path,
     texts: Option<&SourceTexts>,
     findings: &[Finding],
@@ -30,7 +30,7 @@ pub(super) fn findings(
 ) -> Vec<Piece> {
     let contexts = selected.iter().map(|&index| finding_context(root, texts, &findings[index]));
     let rendered = render(include_str!("finding.html"), contexts);
-    selected.iter().zip(rendered).map(|(&index, text)| Piece::of_finding(index, text)).collect()
+    selected.iter().zip(rendered).map(|(&index, text)| Piece::for_finding(index, text)).collect()
 }
 
 /// Returns the text after the last finding: the explanations of the `rules`, the run's `closing` lines and the script.
@@ -67,10 +67,10 @@ fn render(source: &'static str, contexts: impl ExactSizeIterator<Item = Value>) 
         return Vec::new();
     }
     // The extension turns escaping on.
-    const NAME: &str = "part.html";
+    const TEMPLATE_NAME: &str = "part.html";
     let mut environment = Environment::new();
-    environment.add_template(NAME, source).expect("the template is well formed");
-    let template = environment.get_template(NAME).expect("the template was just added");
+    environment.add_template(TEMPLATE_NAME, source).expect("the template is well formed");
+    let template = environment.get_template(TEMPLATE_NAME).expect("the template was just added");
     contexts.map(|context| template.render(context).expect("the template uses only its context") + "\n").collect()
 }
 
@@ -86,7 +86,7 @@ fn finding_context(root: &Path, texts: Option<&SourceTexts>, finding: &Finding) 
         excerpts => Serde(texts.map(|texts| excerpt::excerpts(root, texts, finding)).unwrap_or_default()),
         comparison => finding.comparison.as_deref().map(comparison_context),
         remarks => finding.remarks().map(sanitise).collect::<Vec<_>>(),
-        inferred => finding.inferred().map(sanitise).collect::<Vec<_>>(),
+        inferred => finding.inferred_specifications().map(sanitise).collect::<Vec<_>>(),
         help => finding.help.as_deref().map(sanitise),
     }
 }

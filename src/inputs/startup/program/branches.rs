@@ -16,7 +16,7 @@ pub(super) struct BuildBranch {
 
 /// Returns the `#if` branches of a file that depend on a macro which the options neither define nor undefine. The list
 /// is empty if a compilation database is used, because the database describes the build completely.
-pub(super) fn open_branches(view: &FileView<'_>) -> Vec<BuildBranch> {
+pub(super) fn undecided_branches(view: &FileView<'_>) -> Vec<BuildBranch> {
     let options = view.project().options();
     if !view.tree().source.is_preprocessed || !options.build.databases.is_empty() {
         return Vec::new();

@@ -9,7 +9,7 @@ use super::linked::{LinkedProgram, ProcedureNumber};
 use super::storage::{SlotNumber, SlotTable};
 use crate::code::{
     ActualArgument, CallKind, CalleeKey, CodeNodeId, Invocation, NodeKind, Owner, Presence, UNKNOWN_GROUP,
-    changed_variables, variable_of,
+    base_variable, changed_variables,
 };
 use crate::expression::DataVariableId;
 
@@ -39,7 +39,7 @@ pub(crate) struct EffectTable<'p, 'f> {
     /// The storage slots of the program's variables.
     pub slots: SlotTable<'f>,
     /// The direct effects of each procedure. An entry is `None` while it is being computed.
-    own: FxHashMap<ProcedureNumber, Option<Rc<DirectChanges>>>,
+    direct: FxHashMap<ProcedureNumber, Option<Rc<DirectChanges>>>,
     transitive: FxHashMap<ProcedureNumber, Rc<ChangeSummary>>,
     depth: usize,
 }
@@ -47,11 +47,11 @@ pub(crate) struct EffectTable<'p, 'f> {
 impl<'p, 'f> EffectTable<'p, 'f> {
     /// Creates an empty table.
     pub(crate) fn new(program: &'p LinkedProgram<'f>, slots: SlotTable<'f>) -> Self {
-        EffectTable { program, slots, own: FxHashMap::default(), transitive: FxHashMap::default(), depth: 0 }
+        EffectTable { program, slots, direct: FxHashMap::default(), transitive: FxHashMap::default(), depth: 0 }
     }
 
     /// Returns the variables of a procedure that `node` may change. For a call, only the arguments are returned.
-    pub(crate) fn changed(&mut self, procedure: ProcedureNumber, node: CodeNodeId) -> Vec<DataVariableId> {
+    pub(crate) fn changed_variables(&mut self, procedure: ProcedureNumber, node: CodeNodeId) -> Vec<DataVariableId> {
         let (program, code) = (self.program, self.program.code(procedure));
         let NodeKind::Call(call) = &code.nodes[node].kind else { return changed_variables(&code.nodes[node].kind) };
         let callees = program.callees(procedure, node);
@@ -60,20 +60,20 @@ impl<'p, 'f> EffectTable<'p, 'f> {
             return changed;
         }
         let effects: Option<Vec<Rc<DirectChanges>>> =
-            callees.iter().map(|callee| self.own(callee.procedure).filter(|_| !callee.is_entry)).collect();
+            callees.iter().map(|callee| self.direct_changes(callee.procedure).filter(|_| !callee.is_entry)).collect();
         let Some(effects) = effects.filter(|effects| !effects.is_empty()) else {
-            return [changed, call.changes.clone()].concat();
+            return [changed, call.changed_variables.clone()].concat();
         };
         let is_changed = |position: usize| effects.iter().any(|changes| changes.arguments.contains(&position));
         let has_positions = !call.arguments.is_empty() && call.presence.1 == Presence::Absent;
         if !has_positions && effects.iter().any(|changes| !changes.arguments.is_empty()) {
-            changed.extend(&call.changes);
+            changed.extend(&call.changed_variables);
         }
         for (_, argument) in call.arguments.iter().enumerate().filter(|(position, _)| is_changed(*position)) {
             let ActualArgument::Variable(owner, path) = argument else {
-                changed.extend(&call.parts);
+                changed.extend(&call.partly_passed_variables);
                 changed.extend(if let ActualArgument::Value(reference) = argument {
-                    variable_of(reference)
+                    base_variable(reference)
                 } else {
                     None
                 });
@@ -87,7 +87,7 @@ impl<'p, 'f> EffectTable<'p, 'f> {
                         .strip_prefix(path)
                         .is_some_and(|rest| rest.is_empty() || rest.starts_with(['%', '(']))
             };
-            changed.extend(call.changes.iter().filter(is_part));
+            changed.extend(call.changed_variables.iter().filter(is_part));
         }
         changed.extend(self.changed_by_host_association(procedure, node));
         changed
@@ -107,7 +107,7 @@ impl<'p, 'f> EffectTable<'p, 'f> {
         });
         let NodeKind::Call(call) = &code.nodes[node].kind else { return Vec::new() };
         let is_dummy = |variable: &DataVariableId| matches!(code.variables[variable.index()].owner, Owner::Dummy(_));
-        call.parts.iter().copied().filter(|variable| is_internal && is_dummy(variable)).collect()
+        call.partly_passed_variables.iter().copied().filter(|variable| is_internal && is_dummy(variable)).collect()
     }
 
     /// Returns whether a node may change unknown variables or is a normal end of the program.
@@ -123,7 +123,7 @@ impl<'p, 'f> EffectTable<'p, 'f> {
             },
             NodeKind::Read(read) => read.form == UNKNOWN_GROUP,
             // A label that is never defined also has such a node, without a line.
-            kind => *kind == NodeKind::Lost && code.nodes[node].site.line > 0,
+            kind => *kind == NodeKind::Unmodelled && code.nodes[node].site.line > 0,
         }
     }
 
@@ -132,7 +132,7 @@ impl<'p, 'f> EffectTable<'p, 'f> {
     pub(crate) fn group_slots(&mut self, procedure: ProcedureNumber, node: CodeNodeId) -> Vec<SlotNumber> {
         let program = self.program;
         let NodeKind::Read(read) = &program.code(procedure).nodes[node].kind else { return Vec::new() };
-        let members = program.group(procedure, &read.form).into_iter().flat_map(|(_, members)| members);
+        let members = program.namelist_group(procedure, &read.form).into_iter().flat_map(|(_, members)| members);
         let module_members = members.filter(|(_, member)| matches!(member.owner, Owner::Module(_)));
         module_members
             .map(|(_, member)| self.slots.slot(SlotTable::key(program, procedure, &member.owner, &member.path), member))
@@ -140,19 +140,21 @@ impl<'p, 'f> EffectTable<'p, 'f> {
     }
 
     /// Returns the direct effects of a procedure, or `None` if they are still being computed because of recursion.
-    fn own(&mut self, procedure: ProcedureNumber) -> Option<Rc<DirectChanges>> {
-        if let Some(cached_changes) = self.own.get(&procedure) {
+    fn direct_changes(&mut self, procedure: ProcedureNumber) -> Option<Rc<DirectChanges>> {
+        if let Some(cached_changes) = self.direct.get(&procedure) {
             return cached_changes.clone();
         }
         if limits::reached!(MAX_DEPTH, self.depth >= MAX_DEPTH) {
             return None;
         }
-        self.own.insert(procedure, None);
+        self.direct.insert(procedure, None);
         self.depth += 1;
         let (code, mut effects) = (self.program.code(procedure), DirectChanges::default());
         let mut is_changed = vec![false; code.variables.len()];
         for node in 0..code.nodes.len() {
-            self.changed(procedure, node).into_iter().for_each(|variable| is_changed[variable.index()] = true);
+            self.changed_variables(procedure, node)
+                .into_iter()
+                .for_each(|variable| is_changed[variable.index()] = true);
             effects.summary.slots.extend(self.group_slots(procedure, node));
             effects.summary.is_doubtful |= self.is_doubtful(procedure, node);
         }
@@ -169,7 +171,7 @@ impl<'p, 'f> EffectTable<'p, 'f> {
         }
         self.depth -= 1;
         let effects = Some(Rc::new(effects));
-        self.own.insert(procedure, effects.clone());
+        self.direct.insert(procedure, effects.clone());
         effects
     }
 
@@ -181,10 +183,10 @@ impl<'p, 'f> EffectTable<'p, 'f> {
         let mut summary = ChangeSummary::default();
         let (mut visited, mut pending) = (FxHashSet::from_iter([procedure]), vec![procedure]);
         while let Some(next) = pending.pop() {
-            let direct_changes = self.own(next).unwrap_or_default();
+            let direct_changes = self.direct_changes(next).unwrap_or_default();
             summary.slots.extend(&direct_changes.summary.slots);
             summary.is_doubtful |= direct_changes.summary.is_doubtful;
-            pending.extend(self.program.called(next).filter(|&callee| visited.insert(callee)));
+            pending.extend(self.program.called_procedures(next).filter(|&callee| visited.insert(callee)));
         }
         summary.slots.sort_unstable();
         summary.slots.dedup();
@@ -198,6 +200,6 @@ fn is_broadcast(call: &Invocation) -> bool {
     call.callee
         .name()
         .into_iter()
-        .chain([call.written.as_str()])
+        .chain([call.written_name.as_str()])
         .any(|name| name.contains("bcast") || name.contains("broadcast"))
 }

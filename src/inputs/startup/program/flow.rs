@@ -6,7 +6,7 @@ use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::linked::{LinkedProgram, ProcedureNumber};
-use crate::code::{CodeNode, CodeNodeId, NodeKind, in_order, reaching, successors};
+use crate::code::{CodeNode, CodeNodeId, NodeKind, nodes_reaching, successors, topological_order};
 
 /// The maximum length of a chain of calls that is searched for a procedure that always fails.
 const MAX_DEPTH: usize = 16;
@@ -36,7 +36,7 @@ pub(crate) struct ProcedureFlow {
     /// The position of each node in topological order, apart from loops.
     pub rank: Vec<usize>,
     /// For each node, whether every path from the node ends in a failure.
-    pub is_doomed: Vec<bool>,
+    pub always_fails: Vec<bool>,
     /// Whether the procedure always fails, but another build may replace it by a working implementation.
     pub is_placeholder: bool,
     /// The loops, keyed by their head nodes.
@@ -47,19 +47,19 @@ pub(crate) struct ProcedureFlow {
 #[derive(Debug, Default)]
 pub(crate) struct FlowTable {
     /// The control flow of each procedure. An entry is `None` while it is being computed.
-    known: FxHashMap<ProcedureNumber, Option<Rc<ProcedureFlow>>>,
+    by_procedure: FxHashMap<ProcedureNumber, Option<Rc<ProcedureFlow>>>,
     depth: usize,
 }
 
 impl FlowTable {
     /// Returns the control-flow information of a procedure.
     pub(crate) fn flow(&mut self, program: &LinkedProgram<'_>, procedure: ProcedureNumber) -> Rc<ProcedureFlow> {
-        if let Some(Some(flow)) = self.known.get(&procedure) {
+        if let Some(Some(flow)) = self.by_procedure.get(&procedure) {
             return Rc::clone(flow);
         }
-        self.known.insert(procedure, None);
+        self.by_procedure.insert(procedure, None);
         let code = program.code(procedure);
-        let order = in_order(&code.nodes, code.entry);
+        let order = topological_order(&code.nodes, code.entry);
         let (mut rank, mut predecessors) = (vec![0; code.nodes.len()], vec![Vec::new(); code.nodes.len()]);
         for (position, &node) in order.iter().enumerate() {
             rank[node] = position;
@@ -68,37 +68,38 @@ impl FlowTable {
         let mut is_fatal_call = vec![false; code.nodes.len()];
         for &node in &order {
             let callee = program.only_callee(procedure, node);
-            let is_optional = || program.branches(procedure, code.nodes[node].site).next().is_some();
+            let is_optional = || program.branch_directives(procedure, code.nodes[node].site).next().is_some();
             is_fatal_call[node] = callee.is_some_and(|callee| self.always_fails(program, callee)) && !is_optional();
         }
-        let is_end =
-            |node: &CodeNodeId| matches!(code.nodes[*node].kind, NodeKind::Return | NodeKind::Stop | NodeKind::Lost);
+        let is_end = |node: &CodeNodeId| {
+            matches!(code.nodes[*node].kind, NodeKind::Return | NodeKind::Stop | NodeKind::Unmodelled)
+        };
         let alive =
-            reaching(&predecessors, order.iter().copied().filter(is_end).collect(), &|node| !is_fatal_call[node]);
+            nodes_reaching(&predecessors, order.iter().copied().filter(is_end).collect(), &|node| !is_fatal_call[node]);
         let is_doomed: Vec<bool> = (0..code.nodes.len()).map(|node| !alive.contains(&node)).collect();
-        let loops = loops(&code.nodes, &order, (&rank, &predecessors), &is_doomed);
+        let loops = find_loops(&code.nodes, &order, (&rank, &predecessors), &is_doomed);
         let is_placeholder = is_doomed[code.entry] && program.is_placeholder(procedure);
-        let flow = Rc::new(ProcedureFlow { rank, is_doomed, is_placeholder, loops });
-        self.known.insert(procedure, Some(Rc::clone(&flow)));
+        let flow = Rc::new(ProcedureFlow { rank, always_fails: is_doomed, is_placeholder, loops });
+        self.by_procedure.insert(procedure, Some(Rc::clone(&flow)));
         flow
     }
 
     /// Returns whether a procedure certainly ends the program with a failure.
     pub(crate) fn always_fails(&mut self, program: &LinkedProgram<'_>, procedure: ProcedureNumber) -> bool {
-        let is_in_progress = matches!(self.known.get(&procedure), Some(None));
+        let is_in_progress = matches!(self.by_procedure.get(&procedure), Some(None));
         if is_in_progress || limits::reached!(MAX_DEPTH, self.depth >= MAX_DEPTH) {
             return false;
         }
         self.depth += 1;
         let flow = self.flow(program, procedure);
         self.depth -= 1;
-        flow.is_doomed[program.code(procedure).entry] && !flow.is_placeholder
+        flow.always_fails[program.code(procedure).entry] && !flow.is_placeholder
     }
 }
 
 /// Finds the loops among the reachable nodes, which are passed in topological order. The target of each backward edge
 /// is a loop head.
-fn loops(
+fn find_loops(
     graph: &[CodeNode],
     order: &[CodeNodeId],
     (rank, predecessors): (&[usize], &[Vec<CodeNodeId>]),
@@ -112,7 +113,7 @@ fn loops(
         if ends.is_empty() && !matches!(graph[head].kind, NodeKind::Do(_)) {
             continue;
         }
-        let mut members = reaching(predecessors, ends, &|node| rank[node] > rank[head]);
+        let mut members = nodes_reaching(predecessors, ends, &|node| rank[node] > rank[head]);
         members.insert(head);
         let mut positions: Vec<usize> = members.iter().map(|&node| rank[node]).collect();
         positions.sort_unstable();

@@ -5,7 +5,7 @@ use camfort_project::program::calls::ProgramCalls;
 use camfort_project::workspace::FileView;
 use rustc_hash::FxHashMap;
 
-use super::branches::{BuildBranch, open_branches};
+use super::branches::{BuildBranch, undecided_branches};
 use crate::code::{
     CallKind, Callee, CodeLine, CodeNodeId, CodeVariable, FileCode, GroupVariable, NodeKind, Owner, ProcedureCode,
     ReadForm,
@@ -32,11 +32,11 @@ impl LinkedFile {
                 && let Some(name) = call.callee.name()
                 && !externals.contains_key(name)
             {
-                let files = calls.externals.files(name, view.tree());
+                let files = calls.externals.defining_files(name, view.tree());
                 externals.insert(name.to_owned(), files.iter().map(|path| path.display().to_string()).collect());
             }
         }
-        LinkedFile { code, externals, branches: open_branches(view) }
+        LinkedFile { code, externals, branches: undecided_branches(view) }
     }
 }
 
@@ -57,7 +57,7 @@ pub(crate) struct LinkedProgram<'f> {
     files: &'f [LinkedFile],
     by_path: FxHashMap<&'f str, usize>,
     /// The index of the first procedure of each file.
-    first: Vec<ProcedureNumber>,
+    first_procedures: Vec<ProcedureNumber>,
     /// Each procedure with the index of its file.
     procedures: Vec<(usize, &'f ProcedureCode)>,
     /// The possible callees of each node that calls a procedure of the project.
@@ -69,9 +69,9 @@ impl<'f> LinkedProgram<'f> {
     pub(crate) fn new(files: &'f [LinkedFile]) -> Self {
         let by_path = files.iter().enumerate().map(|(index, file)| (file.code.path.as_str(), index)).collect();
         let (first, procedures, callees) = Default::default();
-        let mut program = LinkedProgram { files, by_path, first, procedures, callees };
+        let mut program = LinkedProgram { files, by_path, first_procedures: first, procedures, callees };
         for (index, file) in files.iter().enumerate() {
-            program.first.push(program.procedures.len());
+            program.first_procedures.push(program.procedures.len());
             program.procedures.extend(file.code.procedures.iter().map(|procedure| (index, procedure)));
         }
         let mut versions_by_name: FxHashMap<&str, Vec<LinkedCallee>> = FxHashMap::default();
@@ -93,7 +93,7 @@ impl<'f> LinkedProgram<'f> {
                 {
                     let mut callees = program.resolve(&files[file], &call.callee);
                     if callees.is_empty() {
-                        callees.extend(versions_by_name.get(call.written.as_str()).into_iter().flatten());
+                        callees.extend(versions_by_name.get(call.written_name.as_str()).into_iter().flatten());
                     }
                     program.callees.insert((number, node), callees);
                 }
@@ -105,8 +105,8 @@ impl<'f> LinkedProgram<'f> {
     fn resolve(&self, caller: &LinkedFile, callee: &Callee) -> Vec<LinkedCallee> {
         let find = |path: &str, module: Option<&str>| {
             let file = *self.by_path.get(path)?;
-            let (index, is_entry) = self.files[file].code.find(module, &callee.key)?;
-            Some(LinkedCallee { procedure: self.first[file] + index, is_entry })
+            let (index, is_entry) = self.files[file].code.find_procedure(module, &callee.key)?;
+            Some(LinkedCallee { procedure: self.first_procedures[file] + index, is_entry })
         };
         // A module may have only the interface of an external procedure.
         let paths = callee.name().into_iter().flat_map(|name| &caller.externals[name]);
@@ -155,14 +155,14 @@ impl<'f> LinkedProgram<'f> {
     }
 
     /// Returns the procedures that a procedure may call directly.
-    pub(crate) fn called(&self, procedure: ProcedureNumber) -> impl Iterator<Item = ProcedureNumber> {
+    pub(crate) fn called_procedures(&self, procedure: ProcedureNumber) -> impl Iterator<Item = ProcedureNumber> {
         let nodes = 0..self.code(procedure).nodes.len();
         nodes.flat_map(move |node| self.callees(procedure, node)).map(|callee| callee.procedure)
     }
 
     /// Returns the name and the variables of the namelist group that a READ reads, or `None` if `form` is not namelist
     /// input.
-    pub(crate) fn group(
+    pub(crate) fn namelist_group(
         &self,
         procedure: ProcedureNumber,
         form: &'f ReadForm,
@@ -176,22 +176,22 @@ impl<'f> LinkedProgram<'f> {
                 let module = self.files[*self.by_path.get(group.file.as_str())?].code.modules.get(&group.module)?;
                 Some((&group.name, resolved(module.groups.get(&group.name)?, &module.variables)))
             }
-            ReadForm::List | ReadForm::Formatted(_) | ReadForm::Other(_) => None,
+            ReadForm::List | ReadForm::Formatted(_) | ReadForm::Unmodelled(_) => None,
         }
     }
 
     /// Returns the value that a variable has when the program begins, if it is known.
     pub(crate) fn initial_value(&self, variable: &'f CodeVariable) -> Option<&'f DataExpression> {
-        variable.initial.as_ref().or_else(|| {
+        variable.initial_value.as_ref().or_else(|| {
             let Owner::Module(module) = &variable.owner else { return None };
             let file = *self.by_path.get(variable.module_file.as_deref()?)?;
-            self.files[file].code.modules.get(module)?.initial.get(&variable.path)
+            self.files[file].code.modules.get(module)?.initial_values.get(&variable.path)
         })
     }
 
     /// Returns the directives of the preprocessor branches that contain the line `site`. Branches that contain the
     /// whole procedure are omitted.
-    pub(crate) fn branches(
+    pub(crate) fn branch_directives(
         &self,
         procedure: ProcedureNumber,
         site: CodeLine,
@@ -210,7 +210,7 @@ impl<'f> LinkedProgram<'f> {
     }
 
     /// Formats a line of a procedure as `file:line`.
-    pub(crate) fn place(&self, procedure: ProcedureNumber, site: CodeLine) -> String {
+    pub(crate) fn location_text(&self, procedure: ProcedureNumber, site: CodeLine) -> String {
         let code = self.code(procedure);
         let included = code.paths.get(site.file as usize).filter(|_| site.file > 0);
         format!("{}:{}", included.unwrap_or(&code.path), site.line)

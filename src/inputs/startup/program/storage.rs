@@ -28,19 +28,19 @@ pub(crate) struct SlotTable<'f> {
     /// The storage slots of the components of each variable, by the variable's key.
     components: FxHashMap<String, Vec<SlotNumber>>,
     /// The COMMON blocks that different procedures declare with different layouts.
-    irregular: FxHashSet<&'f str>,
+    irregular_blocks: FxHashSet<&'f str>,
 }
 
 impl<'f> SlotTable<'f> {
     /// Creates the table for a program that consists of the given procedures.
     pub(crate) fn new(program: &LinkedProgram<'f>, procedures: &[ProcedureNumber]) -> Self {
         let (mut layouts, mut irregular) = (FxHashMap::default(), FxHashSet::default());
-        for (block, layout) in procedures.iter().flat_map(|&procedure| &program.code(procedure).blocks) {
+        for (block, layout) in procedures.iter().flat_map(|&procedure| &program.code(procedure).common_blocks) {
             if *layouts.entry(block.as_str()).or_insert(layout) != layout {
                 irregular.insert(block.as_str());
             }
         }
-        SlotTable { irregular, ..SlotTable::default() }
+        SlotTable { irregular_blocks: irregular, ..SlotTable::default() }
     }
 
     /// Returns the program-wide key of a procedure's variable. Do not call this function for a dummy argument that is
@@ -57,14 +57,15 @@ impl<'f> SlotTable<'f> {
     /// Returns the storage slot for a variable's key. If the key has no slot yet, a slot is created from `declaration`.
     pub(crate) fn slot(&mut self, key: String, declaration: &'f CodeVariable) -> SlotNumber {
         let is_irregular =
-            matches!(&declaration.owner, Owner::Common(block) if self.irregular.contains(block.as_str()));
+            matches!(&declaration.owner, Owner::Common(block) if self.irregular_blocks.contains(block.as_str()));
         let is_opaque = is_irregular || declaration.variable.is_opaque;
         if let Some(&slot) = self.by_key.get(&key) {
             let existing_slot = &mut self.slots[slot / 2];
             let types = existing_slot.declaration.variable.data_type.zip(declaration.variable.data_type);
             let is_scalar = |variable: &CodeVariable| variable.variable.bounds.is_empty();
             let is_compatible = types.is_none_or(|(existing_type, new_type)| {
-                existing_type.is_like(new_type) && is_scalar(existing_slot.declaration) == is_scalar(declaration)
+                existing_type.is_same_ignoring_kind(new_type)
+                    && is_scalar(existing_slot.declaration) == is_scalar(declaration)
             });
             existing_slot.is_opaque |= is_opaque || !is_compatible;
             return slot;

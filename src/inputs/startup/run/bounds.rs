@@ -1,6 +1,6 @@
 //! Records the array subscripts and extents that the value of a namelist variable can put out of range.
 
-use super::machine::Machine;
+use super::machine::SymbolicExecutor;
 use super::paths::{MergeContext, PathState};
 use crate::code::{CodeLine, InputItem, NodeKind};
 use crate::expression::{DataExpression, DataOperator, DataVariableId};
@@ -8,9 +8,9 @@ use crate::startup::conditions::Consequence;
 use crate::startup::values::{SymbolicValue, ValueOperation};
 
 /// The maximum number of source locations that are recorded for the same bounds test.
-const MAX_PLACES: usize = 4;
+const MAX_LOCATIONS: usize = 4;
 
-impl Machine<'_, '_> {
+impl SymbolicExecutor<'_, '_> {
     /// Checks the array references of an assignment or a READ. References in conditions are not checked, because
     /// another operand often guards them.
     pub(super) fn check_subscripts(&mut self, state: &PathState, kind: &NodeKind, site: CodeLine) {
@@ -37,7 +37,7 @@ impl Machine<'_, '_> {
             }
             // Only one of the operands of MERGE need be valid.
             DataExpression::Call(name, _) if name == "merge" => {}
-            _ => expression.each_part(&mut |part| self.check_references(state, part, site)),
+            _ => expression.for_each_operand(&mut |part| self.check_references(state, part, site)),
         }
     }
 
@@ -48,7 +48,7 @@ impl Machine<'_, '_> {
         reference: &DataExpression,
         site: CodeLine,
     ) {
-        let (ranges, operands) = self.selection(state, array, reference);
+        let (ranges, operands) = self.selection_arguments(state, array, reference);
         let Some((ValueOperation::Array, bounds)) = self.trace.builder.graph.parts(operands[1]) else { return };
         let (bounds, mut subscripts) = (bounds.to_vec(), operands[2..].iter().copied());
         let (mut tests, mut has_elements) = (Vec::new(), SymbolicValue::TRUE);
@@ -80,11 +80,11 @@ impl Machine<'_, '_> {
             }
             let occurrences = self.subscript_tests.entry(is_outside).or_default();
             *occurrences += 1;
-            if *occurrences <= MAX_PLACES {
+            if *occurrences <= MAX_LOCATIONS {
                 let consequence =
                     if builder.has_input(operands[1]) { Consequence::AllocatedBound } else { Consequence::FixedBound };
                 let condition = self.builder().and(has_elements, is_outside);
-                self.fail(state, condition, (site, &self.declaration(array).variable.name), consequence);
+                self.record_failure(state, condition, (site, &self.declaration(array).variable.name), consequence);
             }
         }
     }
@@ -97,14 +97,14 @@ impl Machine<'_, '_> {
         bounds: &[[DataExpression; 2]],
         site: CodeLine,
     ) {
-        let bounds: Vec<SymbolicValue> = bounds.iter().flatten().map(|bound| self.value(state, bound)).collect();
+        let bounds: Vec<SymbolicValue> = bounds.iter().flatten().map(|bound| self.evaluate(state, bound)).collect();
         for pair in bounds.chunks_exact(2) {
             let builder = self.builder();
             let is_input = matches!(builder.graph.parts(pair[1]), Some((ValueOperation::Input(_), _)));
             if is_input && builder.as_integer(pair[0]) == Some(1) {
                 let zero = builder.integer(0);
                 let condition = builder.binary(DataOperator::Less, pair[1], zero);
-                self.fail(
+                self.record_failure(
                     state,
                     condition,
                     (site, &self.declaration(array).variable.name),

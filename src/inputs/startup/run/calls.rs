@@ -2,9 +2,9 @@
 
 use camfort_source::limits;
 
-use super::machine::{CallFrame, ExecutionTrace, Machine};
+use super::machine::{CallFrame, ExecutionTrace, SymbolicExecutor};
 use super::paths::{MergeContext, PathState};
-use crate::code::{ActualArgument, CodeLine, CodeNodeId, Invocation, Owner, Presence, variable_of};
+use crate::code::{ActualArgument, CodeLine, CodeNodeId, Invocation, Owner, Presence, base_variable};
 use crate::expression::{DataExpression, DataVariableId};
 use crate::startup::conditions::Consequence;
 use crate::startup::program::{ProcedureNumber, SlotNumber};
@@ -25,7 +25,7 @@ struct CopiedArgument<'f> {
     value: SymbolicValue,
 }
 
-impl<'f> Machine<'_, 'f> {
+impl<'f> SymbolicExecutor<'_, 'f> {
     /// Executes a main program, or a procedure with unknown arguments.
     pub(crate) fn run(mut self, entry: ProcedureNumber) -> ExecutionTrace<'f> {
         self.enter(entry, Vec::new(), Vec::new(), (CodeLine::default(), ""));
@@ -60,7 +60,7 @@ impl<'f> Machine<'_, 'f> {
             .filter(|&callee| !self.flows.flow(self.program, callee).is_placeholder);
         let Some(callee) = only_callee.filter(|&callee| self.is_affordable(callee)) else {
             if only_callee.is_some_and(|callee| self.flows.always_fails(self.program, callee)) {
-                self.fail(&state, SymbolicValue::TRUE, (site, &call.message), Consequence::Stop);
+                self.record_failure(&state, SymbolicValue::TRUE, (site, &call.message), Consequence::Stop);
                 return None;
             }
             if self.all_handlers_fail(&state, node, call) {
@@ -80,7 +80,7 @@ impl<'f> Machine<'_, 'f> {
         callee: ProcedureNumber,
     ) -> Option<PathState> {
         let (site, copied) = (self.frame().code.nodes[node].site, self.copied_arguments(&state, call));
-        let (start, dummies) = (self.trace.steps, self.program.code(callee).dummies);
+        let (start, dummies) = (self.trace.steps, self.program.code(callee).dummy_count);
         let aliases = (0..dummies).map(|position| self.alias(call.arguments.get(position)?)).collect();
         let presence = (0..dummies).map(|position| self.presence(call, callee, position)).collect();
         self.enter(callee, aliases, presence, (site, &call.message));
@@ -93,7 +93,7 @@ impl<'f> Machine<'_, 'f> {
             self.release_locals(state);
         }
         self.frames.pop();
-        *self.spent.entry(callee).or_default() += self.trace.steps - start;
+        *self.steps_by_procedure.entry(callee).or_default() += self.trace.steps - start;
         let mut state = state?;
         self.copy_out(&mut state, (node, call), &copied, &results);
         Some(state)
@@ -106,8 +106,9 @@ impl<'f> Machine<'_, 'f> {
         {
             return false;
         }
-        let is_far = !self.leads_to_read[callee] && limits::exceeds!(self.trace.steps - self.last_read, MAX_DISTANCE);
-        let is_spent = limits::exceeds!(self.spent.get(&callee).copied().unwrap_or(0), MAX_SPENT);
+        let is_far =
+            !self.leads_to_read[callee] && limits::exceeds!(self.trace.steps - self.last_read_step, MAX_DISTANCE);
+        let is_spent = limits::exceeds!(self.steps_by_procedure.get(&callee).copied().unwrap_or(0), MAX_SPENT);
         !is_far && !is_spent
     }
 
@@ -125,9 +126,9 @@ impl<'f> Machine<'_, 'f> {
 
     fn presence(&self, call: &Invocation, callee: ProcedureNumber, position: usize) -> Option<bool> {
         match call.presence.0.get(position).unwrap_or(&call.presence.1) {
-            Presence::Given => Some(true),
+            Presence::Present => Some(true),
             Presence::Absent => Some(false),
-            Presence::As(position) => self.frame().presence.get(*position).copied().flatten(),
+            Presence::SameAsDummy(position) => self.frame().presence.get(*position).copied().flatten(),
             // Without the callee's interface, keyword arguments have no positions.
             Presence::Unknown if position >= call.arguments.len() && !call.keywords.is_empty() => {
                 let mut variables = self.program.code(callee).variables.iter();
@@ -143,7 +144,7 @@ impl<'f> Machine<'_, 'f> {
         let mut copied = Vec::new();
         for (position, argument) in call.arguments.iter().enumerate() {
             let ActualArgument::Value(expression) = argument else { continue };
-            copied.push(CopiedArgument { position, expression, value: self.value(state, expression) });
+            copied.push(CopiedArgument { position, expression, value: self.evaluate(state, expression) });
         }
         copied
     }
@@ -208,12 +209,15 @@ impl<'f> Machine<'_, 'f> {
             match result {
                 Some(value) if *value != argument.value => self.store(state, argument.expression, *value),
                 Some(_) => {}
-                None => is_inexact |= variable_of(argument.expression).is_some(),
+                None => is_inexact |= base_variable(argument.expression).is_some(),
             }
         }
         if is_inexact {
             unknown.extend(
-                self.effects.changed(caller, node).into_iter().filter(|variable| call.parts.contains(variable)),
+                self.effects
+                    .changed_variables(caller, node)
+                    .into_iter()
+                    .filter(|variable| call.partly_passed_variables.contains(variable)),
             );
         }
         self.forget_variables(state, &unknown, false);

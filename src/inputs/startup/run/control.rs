@@ -8,7 +8,7 @@ use std::rc::Rc;
 use camfort_semantics::procedures::is_error_message;
 use camfort_source::limits;
 
-use super::machine::Machine;
+use super::machine::SymbolicExecutor;
 use super::paths::{LiteralRole, LivePaths, MergeContext, PathState};
 use crate::code::{CodeNodeId, NodeKind, Positioning, successors};
 use crate::expression::DataExpression;
@@ -23,7 +23,7 @@ const MAX_PATHS: usize = 300;
 /// The pseudo-node at which paths wait after they have returned from the procedure.
 pub(super) const RETURNED: CodeNodeId = CodeNodeId::MAX;
 
-impl<'f> Machine<'_, 'f> {
+impl<'f> SymbolicExecutor<'_, 'f> {
     /// Enters a new region (a procedure, a loop iteration, or code that can only fail) with the path `state`, and calls
     /// `run` to execute the region. The conditions of the resulting paths are then made relative to the enclosing
     /// region again.
@@ -32,10 +32,10 @@ impl<'f> Machine<'_, 'f> {
         mut state: PathState,
         run: &mut dyn FnMut(&mut Self, PathState) -> LivePaths,
     ) -> Vec<(CodeNodeId, PathState)> {
-        let start = self.outer.len();
-        self.outer.append(&mut state.path);
+        let start = self.outer_tests.len();
+        self.outer_tests.append(&mut state.path);
         let LivePaths(mut paths) = run(self, state);
-        let entry = self.outer.split_off(start);
+        let entry = self.outer_tests.split_off(start);
         paths.iter_mut().for_each(|(_, state)| drop(state.path.splice(0..0, entry.iter().cloned())));
         paths
     }
@@ -46,7 +46,7 @@ impl<'f> Machine<'_, 'f> {
         let returned = self.in_region(state, &mut |machine, state| {
             let mut paths = LivePaths(vec![(node, state)]);
             machine.advance(&mut paths, &|node| node != RETURNED);
-            LivePaths(paths.take(RETURNED, machine).map(|state| (RETURNED, state)).into_iter().collect())
+            LivePaths(paths.take_merged(RETURNED, machine).map(|state| (RETURNED, state)).into_iter().collect())
         });
         returned.into_iter().next().map(|(_, state)| state)
     }
@@ -63,7 +63,7 @@ impl<'f> Machine<'_, 'f> {
                 self.trace.steps = MAX_STEPS;
                 return paths.0.clear();
             }
-            let Some(state) = paths.take(node, self) else { continue };
+            let Some(state) = paths.take_merged(node, self) else { continue };
             let next = if flow.loops.contains_key(&node) { self.run_loop(node, state) } else { self.step(node, state) };
             self.continue_from(node, next, paths);
         }
@@ -78,7 +78,7 @@ impl<'f> Machine<'_, 'f> {
         paths: &mut LivePaths,
     ) {
         for (next, state) in next {
-            let is_doomed = &self.frame().flow.is_doomed;
+            let is_doomed = &self.frame().flow.always_fails;
             if next != RETURNED && is_doomed[next] && !is_doomed[node] {
                 let outer = std::mem::replace(&mut self.is_failing, true);
                 self.run_from(next, state);
@@ -94,14 +94,14 @@ impl<'f> Machine<'_, 'f> {
     pub(super) fn step(&mut self, node: CodeNodeId, state: PathState) -> Vec<(CodeNodeId, PathState)> {
         let (procedure, code_node) = (self.frame().procedure, &self.frame().code.nodes[node]);
         if let Some(message) = self.handler_failure(code_node, &state) {
-            self.fail(&state, SymbolicValue::TRUE, (code_node.site, message), Consequence::Stop);
+            self.record_failure(&state, SymbolicValue::TRUE, (code_node.site, message), Consequence::Stop);
             return Vec::new();
         }
         let has_effect =
             matches!(code_node.kind, NodeKind::Assign(..) | NodeKind::Call(_) | NodeKind::Read(_) | NodeKind::Fail(_));
         let mut is_compiled = SymbolicValue::TRUE;
-        for directives in self.program.branches(procedure, code_node.site).filter(|_| has_effect) {
-            let branch = *self.build.entry(directives).or_insert_with(|| self.trace.builder.unknown());
+        for directives in self.program.branch_directives(procedure, code_node.site).filter(|_| has_effect) {
+            let branch = *self.branch_conditions.entry(directives).or_insert_with(|| self.trace.builder.unknown());
             is_compiled = self.builder().and(is_compiled, branch);
         }
         let [compiled, skipped] = self.fork(state, is_compiled, [LiteralRole::Test; 2]);
@@ -117,14 +117,14 @@ impl<'f> Machine<'_, 'f> {
             self.add_doubt(&state);
         }
         match &code_node.kind {
-            NodeKind::Pass(_) | NodeKind::Again(_) | NodeKind::Do(_) => {}
+            NodeKind::Pass(_) | NodeKind::LoopBack(_) | NodeKind::Do(_) => {}
             NodeKind::Assign(target, value, _) => self.assign(&mut state, target, value),
             NodeKind::Allocate(array, bounds, _) => self.allocate(&mut state, *array, bounds, code_node.site),
             NodeKind::Forget(variables, _) => self.forget_variables(&mut state, variables, false),
             NodeKind::Open(open) => self.open(&mut state, open),
             NodeKind::Position(unit, positioning, _) => {
                 if *positioning == Positioning::Close {
-                    let unit = self.value(&state, unit);
+                    let unit = self.evaluate(&state, unit);
                     self.connections.remove(&unit);
                 }
             }
@@ -136,11 +136,11 @@ impl<'f> Machine<'_, 'f> {
                 return self.call(state, node, call).map(|next_state| (call.next, next_state)).into_iter().collect();
             }
             NodeKind::Fail(message) => {
-                self.fail(&state, SymbolicValue::TRUE, (code_node.site, message), Consequence::Stop)
+                self.record_failure(&state, SymbolicValue::TRUE, (code_node.site, message), Consequence::Stop)
             }
             NodeKind::Stop => self.end_path(&state),
             NodeKind::Return => return vec![(RETURNED, state)],
-            NodeKind::Lost => {
+            NodeKind::Unmodelled => {
                 let nodes: Vec<CodeNodeId> = (0..self.frame().code.nodes.len()).collect();
                 self.skip_nodes(&mut state, &nodes);
                 return vec![(RETURNED, state)];
@@ -156,7 +156,7 @@ impl<'f> Machine<'_, 'f> {
         condition: &DataExpression,
         targets: [CodeNodeId; 2],
     ) -> Vec<(CodeNodeId, PathState)> {
-        let (code, condition) = (self.frame().code, self.value(&state, condition));
+        let (code, condition) = (self.frame().code, self.evaluate(&state, condition));
         // The first node is the END statement, which is not an early return.
         let returns = |target: CodeNodeId| target > 0 && code.nodes[target].kind == NodeKind::Return;
         let roles = [targets[1], targets[0]]
@@ -187,7 +187,7 @@ impl<'f> Machine<'_, 'f> {
         self.trace.steps += nodes.len();
         let mut skipped = Vec::new();
         for &node in nodes {
-            let changed = self.effects.changed(procedure, node);
+            let changed = self.effects.changed_variables(procedure, node);
             let may_allocate = matches!(code.nodes[node].kind, NodeKind::Allocate(..) | NodeKind::Call(_));
             self.forget_variables(state, &changed, may_allocate);
             self.effects.group_slots(procedure, node).into_iter().for_each(|slot| self.forget(state, slot, false));

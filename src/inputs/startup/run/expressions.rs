@@ -1,18 +1,18 @@
 //! Evaluates expressions and assignments symbolically on one execution path.
 
-use super::machine::Machine;
+use super::machine::SymbolicExecutor;
 use super::paths::{MergeContext, PathState};
-use crate::code::{Owner, variable_of};
+use crate::code::{Owner, base_variable};
 use crate::expression::{DataExpression, DataSubscript, DataType, DataVariable, DataVariableId, Value};
 use crate::startup::program::SlotNumber;
 use crate::startup::values::{SymbolicValue, ValueBuilder, ValueOperation};
 
-impl MergeContext for Machine<'_, '_> {
+impl MergeContext for SymbolicExecutor<'_, '_> {
     fn builder(&mut self) -> &mut ValueBuilder {
         &mut self.trace.builder
     }
 
-    fn initial(&mut self, slot: SlotNumber) -> SymbolicValue {
+    fn initial_value(&mut self, slot: SlotNumber) -> SymbolicValue {
         if let Some(&cached_value) = self.initial_values.get(&slot) {
             return cached_value;
         }
@@ -23,7 +23,7 @@ impl MergeContext for Machine<'_, '_> {
         let value = match (declared, declaration.variable.data_type) {
             _ if slot % 2 == 1 && is_start => SymbolicValue::OMITTED,
             (Some(declared), Some(data_type)) if slot.is_multiple_of(2) => {
-                let value = self.value(&PathState::default(), declared);
+                let value = self.evaluate(&PathState::default(), declared);
                 let value = self.converted(value, data_type);
                 match self.constant_bounds(&declaration.variable) {
                     _ if declaration.variable.bounds.is_empty() => value,
@@ -41,17 +41,17 @@ impl MergeContext for Machine<'_, '_> {
     }
 }
 
-impl Machine<'_, '_> {
+impl SymbolicExecutor<'_, '_> {
     /// Returns the value that a storage slot has on an execution path.
     pub(super) fn load(&mut self, state: &PathState, slot: SlotNumber) -> SymbolicValue {
         if self.effects.slots.get(slot).is_opaque {
             return self.builder().unknown();
         }
-        state.get(slot).unwrap_or_else(|| self.initial(slot))
+        state.get(slot).unwrap_or_else(|| self.initial_value(slot))
     }
 
     /// Returns the value of a variable of the current procedure.
-    fn variable(&mut self, state: &PathState, variable: DataVariableId) -> SymbolicValue {
+    fn variable_value(&mut self, state: &PathState, variable: DataVariableId) -> SymbolicValue {
         let slot = self.slot(variable);
         let value = self.load(state, slot);
         if self.trace.builder.has_input(value) {
@@ -89,22 +89,22 @@ impl Machine<'_, '_> {
 
     /// Returns the arguments of `ValueOperation::Select` for an array reference: the bit mask of the subscripts that
     /// are ranges, and the operands.
-    pub(super) fn selection(
+    pub(super) fn selection_arguments(
         &mut self,
         state: &PathState,
         array: DataVariableId,
         reference: &DataExpression,
     ) -> (u16, Vec<SymbolicValue>) {
-        let (mut ranges, mut operands) = (0u16, vec![self.variable(state, array), self.bounds(state, array)]);
+        let (mut ranges, mut operands) = (0u16, vec![self.variable_value(state, array), self.bounds(state, array)]);
         if let DataExpression::Element(_, indices) = reference {
-            operands.extend(self.values(state, indices));
+            operands.extend(self.evaluate_all(state, indices));
         } else if let DataExpression::Section(_, subscripts) = reference {
             for (dimension, subscript) in subscripts.iter().enumerate().take(u16::BITS as usize) {
                 match subscript {
-                    DataSubscript::Index(index) => operands.push(self.value(state, index)),
+                    DataSubscript::Index(index) => operands.push(self.evaluate(state, index)),
                     DataSubscript::Range(first, last, step) => {
                         ranges |= 1 << dimension;
-                        operands.extend([first, last, step].map(|part| self.optional(state, part.as_ref())));
+                        operands.extend([first, last, step].map(|part| self.evaluate_optional(state, part.as_ref())));
                     }
                 }
             }
@@ -112,49 +112,52 @@ impl Machine<'_, '_> {
         (ranges, operands)
     }
 
-    fn optional(&mut self, state: &PathState, expression: Option<&DataExpression>) -> SymbolicValue {
-        expression.map_or(SymbolicValue::OMITTED, |expression| self.value(state, expression))
+    fn evaluate_optional(&mut self, state: &PathState, expression: Option<&DataExpression>) -> SymbolicValue {
+        expression.map_or(SymbolicValue::OMITTED, |expression| self.evaluate(state, expression))
     }
 
-    fn values(&mut self, state: &PathState, expressions: &[DataExpression]) -> Vec<SymbolicValue> {
-        expressions.iter().map(|expression| self.value(state, expression)).collect()
+    fn evaluate_all(&mut self, state: &PathState, expressions: &[DataExpression]) -> Vec<SymbolicValue> {
+        expressions.iter().map(|expression| self.evaluate(state, expression)).collect()
     }
 
     /// Evaluates an expression of the current procedure.
-    pub(super) fn value(&mut self, state: &PathState, expression: &DataExpression) -> SymbolicValue {
+    pub(super) fn evaluate(&mut self, state: &PathState, expression: &DataExpression) -> SymbolicValue {
         let (operation, operands) = match expression {
             DataExpression::Constant(value) => return self.builder().scalar(value.clone()),
             DataExpression::Variable(scalar) if self.declaration(*scalar).variable.bounds.is_empty() => {
-                return self.variable(state, *scalar);
+                return self.variable_value(state, *scalar);
             }
             DataExpression::Variable(array) | DataExpression::Element(array, _) | DataExpression::Section(array, _) => {
-                let (ranges, operands) = self.selection(state, *array, expression);
+                let (ranges, operands) = self.selection_arguments(state, *array, expression);
                 (ValueOperation::Select(ranges), operands)
             }
             DataExpression::Substring(text, from, to) => {
-                let operands =
-                    vec![self.value(state, text), self.value(state, from), self.optional(state, to.as_deref())];
+                let operands = vec![
+                    self.evaluate(state, text),
+                    self.evaluate(state, from),
+                    self.evaluate_optional(state, to.as_deref()),
+                ];
                 (ValueOperation::Substring, operands)
             }
             DataExpression::Not(operand) => {
-                let operand = self.value(state, operand);
+                let operand = self.evaluate(state, operand);
                 return self.builder().not(operand);
             }
             DataExpression::And(parts) => {
-                let parts = self.values(state, parts);
-                return self.builder().all(parts);
+                let parts = self.evaluate_all(state, parts);
+                return self.builder().conjunction(parts);
             }
             DataExpression::Or(parts) => {
-                let parts = self.values(state, parts).into_iter();
+                let parts = self.evaluate_all(state, parts).into_iter();
                 return parts.fold(SymbolicValue::FALSE, |disjunction, part| self.builder().or(disjunction, part));
             }
-            DataExpression::Negate(operand) => (ValueOperation::Negate, vec![self.value(state, operand)]),
+            DataExpression::Negate(operand) => (ValueOperation::Negate, vec![self.evaluate(state, operand)]),
             DataExpression::Binary(operator, left, right) => {
-                let (left, right) = (self.value(state, left), self.value(state, right));
+                let (left, right) = (self.evaluate(state, left), self.evaluate(state, right));
                 return self.builder().binary(*operator, left, right);
             }
-            DataExpression::Call(name, arguments) => return self.intrinsic(state, name, arguments),
-            DataExpression::Array(parts) => (ValueOperation::Array, self.values(state, parts)),
+            DataExpression::Call(name, arguments) => return self.evaluate_intrinsic(state, name, arguments),
+            DataExpression::Array(parts) => (ValueOperation::Array, self.evaluate_all(state, parts)),
             DataExpression::All { .. } | DataExpression::FromText(_) | DataExpression::Unknown => {
                 return self.builder().unknown();
             }
@@ -162,10 +165,10 @@ impl Machine<'_, '_> {
         self.builder().operation(operation, operands)
     }
 
-    fn intrinsic(&mut self, state: &PathState, name: &str, arguments: &[DataExpression]) -> SymbolicValue {
+    fn evaluate_intrinsic(&mut self, state: &PathState, name: &str, arguments: &[DataExpression]) -> SymbolicValue {
         match (name, arguments) {
             // Strings are stored without trailing blanks.
-            ("trim", [text]) => self.value(state, text),
+            ("trim", [text]) => self.evaluate(state, text),
             ("present", [DataExpression::Variable(dummy)]) => {
                 let is_present = match self.declaration(*dummy).owner {
                     Owner::Dummy(position) => self.frame().presence.get(position).copied().flatten(),
@@ -177,7 +180,7 @@ impl Machine<'_, '_> {
                 }
             }
             _ => {
-                let arguments = self.values(state, arguments);
+                let arguments = self.evaluate_all(state, arguments);
                 self.builder().function(name, arguments)
             }
         }
@@ -199,7 +202,7 @@ impl Machine<'_, '_> {
             DataExpression::Binary(operator, left, right) => {
                 operator.opposite().is_none() && self.is_default_integer(left) && self.is_default_integer(right)
             }
-            _ => variable_of(expression).is_some_and(|variable| {
+            _ => base_variable(expression).is_some_and(|variable| {
                 matches!(self.declaration(variable).variable.data_type, Some(DataType::Integer(..=4)))
             }),
         }
@@ -207,9 +210,9 @@ impl Machine<'_, '_> {
 
     /// Executes an assignment.
     pub(super) fn assign(&mut self, state: &mut PathState, target: &DataExpression, expression: &DataExpression) {
-        let value = self.value(state, expression);
-        let to = variable_of(target).and_then(|variable| self.declaration(variable).variable.data_type);
-        let is_copy = variable_of(expression).is_some_and(|source| self.declaration(source).variable.data_type == to);
+        let value = self.evaluate(state, expression);
+        let to = base_variable(target).and_then(|variable| self.declaration(variable).variable.data_type);
+        let is_copy = base_variable(expression).is_some_and(|source| self.declaration(source).variable.data_type == to);
         let is_representable = matches!(to, Some(DataType::Integer(4..))) && self.is_default_integer(expression);
         if is_representable || is_copy && to != Some(DataType::Character(None)) {
             self.store(state, target, value);
@@ -221,7 +224,7 @@ impl Machine<'_, '_> {
     /// Converts a value to the type of a variable, and stores the result in the variable, element, section or substring
     /// `target`.
     pub(super) fn store_converted(&mut self, state: &mut PathState, target: &DataExpression, value: SymbolicValue) {
-        let Some(variable) = variable_of(target) else { return };
+        let Some(variable) = base_variable(target) else { return };
         // The actual argument has the length of a string.
         let slot = self.slot(variable);
         let value = match self.effects.slots.get(slot).declaration.variable.data_type {
@@ -233,13 +236,13 @@ impl Machine<'_, '_> {
 
     /// Stores a value in the variable, element, section or substring `target`.
     pub(super) fn store(&mut self, state: &mut PathState, target: &DataExpression, mut value: SymbolicValue) {
-        let Some(variable) = variable_of(target) else { return };
+        let Some(variable) = base_variable(target) else { return };
         let (slot, declaration) = (self.slot(variable), &self.declaration(variable).variable);
         if declaration.data_type.is_none() || matches!(target, DataExpression::Substring(..)) {
             return self.forget(state, slot, false);
         }
         if !declaration.bounds.is_empty() {
-            let (ranges, mut operands) = self.selection(state, variable, target);
+            let (ranges, mut operands) = self.selection_arguments(state, variable, target);
             operands.insert(0, value);
             value = self.builder().operation(ValueOperation::Store(ranges), operands);
         }

@@ -3,7 +3,7 @@
 use camfort_project::program::is_named_like_abort;
 use camfort_semantics::procedures::is_error_message;
 
-use super::machine::Machine;
+use super::machine::SymbolicExecutor;
 use super::paths::{LiteralRole, PathState};
 use crate::code::{CallKind, CodeNode, CodeNodeId, Invocation, NodeKind};
 
@@ -12,7 +12,7 @@ fn is_handler(name: &str, message: &str) -> bool {
     is_named_like_abort(name) || is_error_message(message)
 }
 
-impl<'f> Machine<'_, 'f> {
+impl<'f> SymbolicExecutor<'_, 'f> {
     /// Returns the message of the failure if a node ends the program in an error handler. Even a plain STOP is a
     /// failure there. If the caller has made the test, an `#if` around the node only chooses the way to stop.
     pub(super) fn handler_failure(&self, node: &'f CodeNode, state: &PathState) -> Option<&'f str> {
@@ -22,22 +22,23 @@ impl<'f> Machine<'_, 'f> {
             NodeKind::Stop => frame.call.1,
             _ => return None,
         };
-        let mut local_tests = self.outer.iter().chain(&state.path).filter(|test| test.depth >= self.frames.len());
+        let mut local_tests = self.outer_tests.iter().chain(&state.path).filter(|test| test.depth >= self.frames.len());
         let is_optional = local_tests.any(|test| self.trace.builder.has_input(test.condition))
-            && self.program.branches(frame.procedure, node.site).next().is_some();
+            && self.program.branch_directives(frame.procedure, node.site).next().is_some();
         (is_handler(&frame.code.name, frame.call.1) && !is_optional).then_some(message)
     }
 
     /// Executes a call of an error handler that has several versions, such as a serial one and one for MPI. Returns
     /// whether all of them fail. A handler without source is recorded, because only the user knows whether it stops.
     pub(super) fn all_handlers_fail(&mut self, state: &PathState, node: CodeNodeId, call: &'f Invocation) -> bool {
-        if call.kind != CallKind::Call || call.written.is_empty() || !is_handler(&call.written, &call.message) {
+        if call.kind != CallKind::Call || call.written_name.is_empty() || !is_handler(&call.written_name, &call.message)
+        {
             return false;
         }
         let (versions, failure_count) = (self.program.callees(self.frame().procedure, node), self.trace.failures.len());
-        let test = state.path.last().or(self.outer.last()).filter(|test| test.role == LiteralRole::Test);
+        let test = state.path.last().or(self.outer_tests.last()).filter(|test| test.role == LiteralRole::Test);
         if versions.is_empty() && test.is_some_and(|test| self.trace.builder.has_input(test.condition)) {
-            self.trace.missing_handlers.insert(call.written.clone());
+            self.trace.missing_handlers.insert(call.written_name.clone());
         }
         let all_fail = versions.len() > 1
             && versions.iter().all(|version| {

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use camfort_semantics::sums::increment;
 use rustc_hash::FxHashMap;
 
-use super::machine::Machine;
+use super::machine::SymbolicExecutor;
 use super::paths::{LiteralRole, LivePaths, MergeContext, PathState};
 use crate::code::{CodeNodeId, CodeVariable, DoLoop, NodeKind, Owner, successors};
 use crate::evaluate::trip_count;
@@ -15,17 +15,17 @@ use crate::startup::program::LoopBody;
 use crate::startup::values::{SymbolicValue, ValueOperation};
 
 /// The maximum product of the trip counts of nested loops that are unrolled.
-const MAX_UNROLLED: i128 = 128;
+const MAX_UNROLLED_TRIPS: i128 = 128;
 /// The maximum trip count of an unrolled loop that contains other loops, or that can be left early.
 const MAX_OUTER_TRIPS: i128 = 4;
 
-impl Machine<'_, '_> {
+impl SymbolicExecutor<'_, '_> {
     /// Executes the loop that begins at `head`, and returns the paths that leave it.
     pub(super) fn run_loop(&mut self, head: CodeNodeId, state: PathState) -> Vec<(CodeNodeId, PathState)> {
         let (flow, code) = (Rc::clone(&self.frame().flow), self.frame().code);
         let body = &flow.loops[&head];
         let enclosing = self.loop_entry;
-        self.loop_entry = enclosing.or(Some(self.outer.len() + state.path.len()));
+        self.loop_entry = enclosing.or(Some(self.outer_tests.len() + state.path.len()));
         let exits = self.in_region(state, &mut |machine, state| {
             let mut paths = LivePaths::default();
             if let NodeKind::Do(do_loop) = &code.nodes[head].kind {
@@ -33,15 +33,15 @@ impl Machine<'_, '_> {
             } else {
                 let first = machine.step(head, state);
                 if let Some(state) = machine.iterate(first, (head, body), &mut paths)
-                    && let Some(mut state) = machine.test_again(state, (head, body), &mut paths)
+                    && let Some(mut state) = machine.retest_condition(state, (head, body), &mut paths)
                 {
                     machine.skip_iterations(&mut state, body);
-                    machine.leave(state, body, &mut paths);
+                    machine.add_exit_paths(state, body, &mut paths);
                 }
             }
             let exits: Vec<CodeNodeId> = paths.0.iter().map(|(node, _)| *node).collect();
             for exit in exits {
-                let merged = paths.take(exit, machine);
+                let merged = paths.take_merged(exit, machine);
                 paths.0.extend(merged.map(|state| (exit, state)));
             }
             paths
@@ -52,14 +52,14 @@ impl Machine<'_, '_> {
 
     /// Evaluates the condition of a DO WHILE after the first iteration, so that a loop which retries a READ ends with
     /// the values that were read. Returns the path that may repeat the loop.
-    fn test_again(
+    fn retest_condition(
         &mut self,
         state: PathState,
         (head, body): (CodeNodeId, &LoopBody),
         paths: &mut LivePaths,
     ) -> Option<PathState> {
         let NodeKind::Branch(condition, _, after) = &self.frame().code.nodes[head].kind else { return Some(state) };
-        let repeats = self.value(&state, condition);
+        let repeats = self.evaluate(&state, condition);
         let ends = self.builder().not(repeats);
         // A time loop also depends on the input, but a run of one step is not worth a second value for every variable.
         if body.contains(*after) || self.trace.builder.has_input(ends) || !self.trace.builder.can_hold(ends) {
@@ -80,7 +80,7 @@ impl Machine<'_, '_> {
     ) -> Option<PathState> {
         self.continue_from(head, first, paths);
         self.advance(paths, &|node| node != head && body.contains(node));
-        paths.take(head, self)
+        paths.take_merged(head, self)
     }
 
     fn run_counted(
@@ -91,10 +91,10 @@ impl Machine<'_, '_> {
         paths: &mut LivePaths,
     ) {
         let variable = DataExpression::Variable(do_loop.variable);
-        let (lower, upper) = (self.value(&state, &do_loop.lower), self.value(&state, &do_loop.upper));
+        let (lower, upper) = (self.evaluate(&state, &do_loop.lower), self.evaluate(&state, &do_loop.upper));
         if let Some((first, step, trips)) = self.unrolling(do_loop, [lower, upper], body) {
-            let outer = self.unrolled;
-            self.unrolled *= trips.max(1);
+            let outer = self.unrolled_trips;
+            self.unrolled_trips *= trips.max(1);
             for round in 0..=trips {
                 let value = self.builder().integer(first + round * step);
                 self.store(&mut state, &variable, value);
@@ -105,7 +105,7 @@ impl Machine<'_, '_> {
                 let Some(next) = self.iterate(vec![(do_loop.body, state)], (head, body), paths) else { break };
                 state = next;
             }
-            self.unrolled = outer;
+            self.unrolled_trips = outer;
             return;
         }
         let runs = match do_loop.step {
@@ -125,7 +125,7 @@ impl Machine<'_, '_> {
             self.store(&mut last, &variable, upper);
             self.check_last_iteration(&last, do_loop);
         }
-        self.leave(state, body, paths);
+        self.add_exit_paths(state, body, paths);
     }
 
     /// Returns the first value, the step and the trip count of a loop that is unrolled.
@@ -138,7 +138,7 @@ impl Machine<'_, '_> {
         let (first, step) = (self.trace.builder.as_integer(lower)?, do_loop.step?.into());
         let trips = trip_count(first, self.trace.builder.as_integer(upper)?, step)?;
         let is_simple = !body.has_loops && !self.has_early_exit(do_loop, body);
-        let is_short = trips * self.unrolled <= MAX_UNROLLED && (is_simple || trips <= MAX_OUTER_TRIPS);
+        let is_short = trips * self.unrolled_trips <= MAX_UNROLLED_TRIPS && (is_simple || trips <= MAX_OUTER_TRIPS);
         is_short.then_some((first, step, trips))
     }
 
@@ -154,7 +154,7 @@ impl Machine<'_, '_> {
         while !self.frame().flow.loops.contains_key(&node) {
             let code_node = &code.nodes[node];
             let &[next] = successors(&code_node.kind).as_slice() else { return };
-            if self.program.branches(self.frame().procedure, code_node.site).next().is_none() {
+            if self.program.branch_directives(self.frame().procedure, code_node.site).next().is_none() {
                 self.check_subscripts(state, &code_node.kind, code_node.site);
             }
             node = next;
@@ -184,8 +184,8 @@ impl Machine<'_, '_> {
         let mut changes: FxHashMap<DataVariableId, Option<MonotonicChange>> = FxHashMap::default();
         let mut candidates = Vec::new();
         for &node in &body.nodes {
-            let change = MonotonicChange::of_node(&code.nodes[node].kind);
-            for variable in self.effects.changed(procedure, node) {
+            let change = MonotonicChange::from_node(&code.nodes[node].kind);
+            for variable in self.effects.changed_variables(procedure, node) {
                 let common_change = changes.entry(variable).or_insert_with(|| {
                     candidates.push(variable);
                     change
@@ -201,7 +201,7 @@ impl Machine<'_, '_> {
     }
 
     /// Adds a path to `paths` for each exit of a loop, because the exit that is taken is unknown.
-    fn leave(&mut self, state: PathState, body: &LoopBody, paths: &mut LivePaths) {
+    fn add_exit_paths(&mut self, state: PathState, body: &LoopBody, paths: &mut LivePaths) {
         let mut remaining = Some(state);
         for (index, &exit) in body.exits.iter().enumerate() {
             let Some(state) = remaining else { return };
@@ -223,7 +223,7 @@ enum MonotonicChange {
 }
 
 impl MonotonicChange {
-    fn of_node(kind: &NodeKind) -> Option<Self> {
+    fn from_node(kind: &NodeKind) -> Option<Self> {
         let NodeKind::Assign(target, value, _) = kind else { return None };
         match value {
             DataExpression::Constant(Value::Logical(value)) => Some(MonotonicChange::Set(*value)),

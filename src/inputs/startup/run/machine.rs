@@ -20,17 +20,17 @@ pub(crate) struct ReachedFailure {
     /// The tests on the path to the failure, outermost first.
     pub path: Vec<PathLiteral>,
     /// The failing statement, as `file:line`.
-    pub place: String,
+    pub location: String,
     /// The message that the program prints.
     pub message: String,
     /// The kind of failure.
     pub consequence: Consequence,
     /// The condition under which the program may already have ended or executed unknown code.
-    pub doubt: SymbolicValue,
+    pub doubt_condition: SymbolicValue,
     /// The condition under which the program has already ended.
-    pub ended: SymbolicValue,
+    pub ended_condition: SymbolicValue,
     /// The number of entries in [`ExecutionTrace::messages`] that precede the failure.
-    pub messages: usize,
+    pub preceding_messages: usize,
 }
 
 /// The result of symbolically executing a program from one entry point.
@@ -50,7 +50,7 @@ pub(crate) struct ExecutionTrace<'f> {
     /// The branch conditions under which the program prints a message, each with its message, in order.
     pub messages: Vec<(SymbolicValue, &'f str)>,
     /// The procedures that executed a namelist READ.
-    pub readers: FxHashSet<ProcedureNumber>,
+    pub reading_procedures: FxHashSet<ProcedureNumber>,
     /// The procedures without source that seem to report a failed test of a namelist variable.
     pub missing_handlers: BTreeSet<String>,
     /// The number of nodes that were executed.
@@ -74,7 +74,7 @@ pub(super) struct CallFrame<'f> {
 }
 
 /// Executes a program symbolically.
-pub(crate) struct Machine<'p, 'f> {
+pub(crate) struct SymbolicExecutor<'p, 'f> {
     pub(super) program: &'p LinkedProgram<'f>,
     pub(super) flows: &'p mut FlowTable,
     pub(super) effects: EffectTable<'p, 'f>,
@@ -83,34 +83,34 @@ pub(crate) struct Machine<'p, 'f> {
     pub(super) trace: ExecutionTrace<'f>,
     pub(super) frames: Vec<CallFrame<'f>>,
     /// The tests on the path to the procedure or loop iteration that is being executed.
-    pub(super) outer: Vec<PathLiteral>,
+    pub(super) outer_tests: Vec<PathLiteral>,
     pub(super) initial_values: FxHashMap<SlotNumber, SymbolicValue>,
     /// The identifier of the file that was last connected to each unit.
     pub(super) connections: FxHashMap<SymbolicValue, u32>,
     pub(super) file_numbers: FxHashMap<SymbolicValue, u32>,
     /// For each preprocessor branch, the symbolic condition under which the branch is compiled. The key is the branch's
     /// directives.
-    pub(super) build: FxHashMap<&'f str, SymbolicValue>,
+    pub(super) branch_conditions: FxHashMap<&'f str, SymbolicValue>,
     /// The number of steps that were spent in each procedure and its callees.
-    pub(super) spent: FxHashMap<ProcedureNumber, usize>,
+    pub(super) steps_by_procedure: FxHashMap<ProcedureNumber, usize>,
     /// The value of the step counter when a procedure most recently executed its first namelist READ.
-    pub(super) last_read: usize,
+    pub(super) last_read_step: usize,
     /// The number of tests on the path to the outermost enclosing loop, if there is such a loop.
     pub(super) loop_entry: Option<usize>,
     /// The product of the trip counts of the enclosing loops that are unrolled.
-    pub(super) unrolled: i128,
+    pub(super) unrolled_trips: i128,
     /// The number of source locations that have been recorded for each bounds test.
     pub(super) subscript_tests: FxHashMap<SymbolicValue, usize>,
     /// Whether the current path ends in a failure, whichever procedures it calls first.
     pub(super) is_failing: bool,
     /// The variables that select the thread or process which reads a namelist. Calls are assumed not to change them.
     pub(super) reader_selectors: Vec<SlotNumber>,
-    branches: u32,
-    doubt: SymbolicValue,
-    ended: SymbolicValue,
+    branch_count: u32,
+    doubt_condition: SymbolicValue,
+    ended_condition: SymbolicValue,
 }
 
-impl<'p, 'f> Machine<'p, 'f> {
+impl<'p, 'f> SymbolicExecutor<'p, 'f> {
     /// Prepares the symbolic execution of the program that consists of the given procedures.
     pub(crate) fn new(
         program: &'p LinkedProgram<'f>,
@@ -118,28 +118,28 @@ impl<'p, 'f> Machine<'p, 'f> {
         flows: &'p mut FlowTable,
         leads_to_read: &'p [bool],
     ) -> Self {
-        Machine {
+        SymbolicExecutor {
             program,
             flows,
             effects: EffectTable::new(program, SlotTable::new(program, procedures)),
             leads_to_read,
             trace: ExecutionTrace::default(),
             frames: Vec::new(),
-            outer: Vec::new(),
+            outer_tests: Vec::new(),
             initial_values: FxHashMap::default(),
             connections: FxHashMap::default(),
             file_numbers: FxHashMap::default(),
-            build: FxHashMap::default(),
-            spent: FxHashMap::default(),
-            last_read: 0,
+            branch_conditions: FxHashMap::default(),
+            steps_by_procedure: FxHashMap::default(),
+            last_read_step: 0,
             loop_entry: None,
-            unrolled: 1,
+            unrolled_trips: 1,
             subscript_tests: FxHashMap::default(),
             is_failing: false,
             reader_selectors: Vec::new(),
-            branches: 0,
-            doubt: SymbolicValue::FALSE,
-            ended: SymbolicValue::FALSE,
+            branch_count: 0,
+            doubt_condition: SymbolicValue::FALSE,
+            ended_condition: SymbolicValue::FALSE,
         }
     }
 
@@ -218,51 +218,61 @@ impl<'p, 'f> Machine<'p, 'f> {
             _ => {
                 let [mut then_state, mut else_state] = [state.clone(), state];
                 let opposite = self.trace.builder.not(condition);
-                self.branches += 1;
-                then_state.path.push(PathLiteral::new(condition, roles[0], self.frames.len(), (self.branches, true)));
-                else_state.path.push(PathLiteral::new(opposite, roles[1], self.frames.len(), (self.branches, false)));
+                self.branch_count += 1;
+                then_state.path.push(PathLiteral::new(
+                    condition,
+                    roles[0],
+                    self.frames.len(),
+                    (self.branch_count, true),
+                ));
+                else_state.path.push(PathLiteral::new(
+                    opposite,
+                    roles[1],
+                    self.frames.len(),
+                    (self.branch_count, false),
+                ));
                 [Some(then_state), Some(else_state)]
             }
         }
     }
 
     /// Returns all branch conditions on a path, from the start of the program.
-    pub(super) fn conditions(&self, state: &PathState) -> Vec<SymbolicValue> {
-        self.outer.iter().chain(&state.path).map(|test| test.condition).collect()
+    pub(super) fn path_conditions(&self, state: &PathState) -> Vec<SymbolicValue> {
+        self.outer_tests.iter().chain(&state.path).map(|test| test.condition).collect()
     }
 
     /// Records that no later failure is certain if this path is taken. This has no effect before the first namelist
     /// READ, because the check assumes that the program reads the file.
     pub(super) fn add_doubt(&mut self, state: &PathState) {
         if !self.is_failing {
-            self.doubt = self.or_taken(self.doubt, state);
+            self.doubt_condition = self.or_path_condition(self.doubt_condition, state);
         }
     }
 
     /// Records that no later failure occurs if this path is taken.
     pub(super) fn end_path(&mut self, state: &PathState) {
-        self.ended = self.or_taken(self.ended, state);
+        self.ended_condition = self.or_path_condition(self.ended_condition, state);
     }
 
     /// Returns the disjunction of `other` and the path's condition. Before the first namelist READ, returns `other`
     /// unchanged.
-    fn or_taken(&mut self, other: SymbolicValue, state: &PathState) -> SymbolicValue {
+    fn or_path_condition(&mut self, other: SymbolicValue, state: &PathState) -> SymbolicValue {
         if self.trace.reads.is_empty() {
             return other;
         }
-        let path_condition = self.trace.builder.all(self.conditions(state));
+        let path_condition = self.trace.builder.conjunction(self.path_conditions(state));
         self.trace.builder.or(other, path_condition)
     }
 
     /// Records a failure at a line of the current procedure. The failure occurs if the path is taken and `condition` holds.
-    pub(super) fn fail(
+    pub(super) fn record_failure(
         &mut self,
         state: &PathState,
         condition: SymbolicValue,
         (site, message): (CodeLine, &str),
         consequence: Consequence,
     ) {
-        let mut path: Vec<PathLiteral> = self.outer.iter().chain(&state.path).cloned().collect();
+        let mut path: Vec<PathLiteral> = self.outer_tests.iter().chain(&state.path).cloned().collect();
         if condition != SymbolicValue::TRUE {
             path.push(PathLiteral::new(condition, LiteralRole::Test, self.frames.len(), (0, true)));
         }
@@ -270,18 +280,18 @@ impl<'p, 'f> Machine<'p, 'f> {
         // A failure in a procedure that tests no input is reported at the call of that procedure.
         let helpers = &self.frames[test.depth.min(self.frames.len())..];
         let procedure = self.frames[self.frames.len() - helpers.len() - 1].procedure;
-        let location = self.program.place(procedure, helpers.first().map_or(site, |helper| helper.call.0));
+        let location = self.program.location_text(procedure, helpers.first().map_or(site, |helper| helper.call.0));
         let call_message = helpers.iter().map(|helper| helper.call.1).find(|text| !text.is_empty());
         let message = call_message.unwrap_or(message).to_owned();
-        let (uncertainty, ended, messages) = (self.doubt, self.ended, self.trace.messages.len());
+        let (uncertainty, ended, messages) = (self.doubt_condition, self.ended_condition, self.trace.messages.len());
         self.trace.failures.push(ReachedFailure {
             path,
-            place: location,
+            location,
             message,
             consequence,
-            doubt: uncertainty,
-            ended,
-            messages,
+            doubt_condition: uncertainty,
+            ended_condition: ended,
+            preceding_messages: messages,
         });
     }
 }

@@ -14,5 +14,5 @@ mod machine;
 mod paths;
 mod transfers;
 
-pub(super) use machine::{ExecutionTrace, Machine, ReachedFailure};
+pub(super) use machine::{ExecutionTrace, ReachedFailure, SymbolicExecutor};
 pub(super) use paths::{LiteralRole, PathLiteral};

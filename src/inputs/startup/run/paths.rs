@@ -13,7 +13,7 @@ use crate::startup::program::SlotNumber;
 use crate::startup::values::{SymbolicValue, ValueBuilder};
 
 /// The number of storage slots in one page of a `PathState`. Paths share a page until one of them writes to it.
-const PAGE: usize = 64;
+const PAGE_SLOTS: usize = 64;
 
 /// The role of a test on a path.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -54,7 +54,7 @@ impl PathLiteral {
 #[derive(Clone, Debug, Default)]
 pub(super) struct PathState {
     /// The values, indexed by storage slot. An entry of `None` means that the variable still has its initial value.
-    pages: Vec<Option<Rc<[Option<SymbolicValue>; PAGE]>>>,
+    pages: Vec<Option<Rc<[Option<SymbolicValue>; PAGE_SLOTS]>>>,
     /// The branch conditions that hold on the path, outermost first.
     pub path: Vec<PathLiteral>,
 }
@@ -62,20 +62,20 @@ pub(super) struct PathState {
 impl PathState {
     /// Returns the value of a storage slot, or `None` if the slot still has its initial value.
     pub(super) fn get(&self, slot: SlotNumber) -> Option<SymbolicValue> {
-        self.pages.get(slot / PAGE)?.as_ref()?[slot % PAGE]
+        self.pages.get(slot / PAGE_SLOTS)?.as_ref()?[slot % PAGE_SLOTS]
     }
 
     /// Sets the value of a storage slot. `None` restores the initial value.
     pub(super) fn set(&mut self, slot: SlotNumber, value: Option<SymbolicValue>) {
         if self.get(slot) != value {
-            self.pages.resize(self.pages.len().max(slot / PAGE + 1), None);
-            let page = self.pages[slot / PAGE].get_or_insert_with(|| Rc::new([None; PAGE]));
-            Rc::make_mut(page)[slot % PAGE] = value;
+            self.pages.resize(self.pages.len().max(slot / PAGE_SLOTS + 1), None);
+            let page = self.pages[slot / PAGE_SLOTS].get_or_insert_with(|| Rc::new([None; PAGE_SLOTS]));
+            Rc::make_mut(page)[slot % PAGE_SLOTS] = value;
         }
     }
 
     /// Returns the number of leading tests that two paths share.
-    fn shared_tests(&self, other: &PathState) -> usize {
+    fn shared_test_count(&self, other: &PathState) -> usize {
         self.path.iter().zip(&other.path).take_while(|(left, right)| left.sides == right.sides).count()
     }
 
@@ -87,11 +87,11 @@ impl PathState {
             if page(self) == page(&other) {
                 continue;
             }
-            for slot in index * PAGE..(index + 1) * PAGE {
+            for slot in index * PAGE_SLOTS..(index + 1) * PAGE_SLOTS {
                 let (own_value, other_value) = (self.get(slot), other.get(slot));
                 if own_value != other_value {
                     let [own_value, other_value] =
-                        [own_value, other_value].map(|value| value.unwrap_or_else(|| values.initial(slot)));
+                        [own_value, other_value].map(|value| value.unwrap_or_else(|| values.initial_value(slot)));
                     self.set(slot, Some(values.builder().choice(selector, own_value, other_value)));
                 }
             }
@@ -100,9 +100,9 @@ impl PathState {
 
     /// Replaces the tests in which two paths differ by their disjunction. Returns the condition that selects this path.
     fn merge_tests(&mut self, other: &mut PathState, builder: &mut ValueBuilder) -> SymbolicValue {
-        let shared = self.shared_tests(other);
+        let shared = self.shared_test_count(other);
         let (own_tests, other_tests) = (self.path.split_off(shared), other.path.split_off(shared));
-        let mut conjunction = |tests: &[PathLiteral]| builder.all(tests.iter().map(|test| test.condition));
+        let mut conjunction = |tests: &[PathLiteral]| builder.conjunction(tests.iter().map(|test| test.condition));
         let (selector, disjunction) = match (own_tests.as_slice(), other_tests.as_slice()) {
             ([first, own_rest @ ..], [second, other_rest @ ..]) if matches!((&*first.sides, &*second.sides), ([own_side], [other_side]) if own_side ^ 1 == *other_side) =>
             {
@@ -133,7 +133,7 @@ pub(super) trait MergeContext {
     fn builder(&mut self) -> &mut ValueBuilder;
 
     /// Returns the initial value of a storage slot.
-    fn initial(&mut self, slot: SlotNumber) -> SymbolicValue;
+    fn initial_value(&mut self, slot: SlotNumber) -> SymbolicValue;
 }
 
 /// The paths that are being executed in one procedure or loop iteration, each with the node that it will execute next.
@@ -143,7 +143,7 @@ pub(super) struct LivePaths(pub Vec<(CodeNodeId, PathState)>);
 impl LivePaths {
     /// Removes the paths that have reached `node`, and merges them into one path. Paths that separated last are merged
     /// first, which restores the nesting of the source.
-    pub(super) fn take(&mut self, node: CodeNodeId, values: &mut dyn MergeContext) -> Option<PathState> {
+    pub(super) fn take_merged(&mut self, node: CodeNodeId, values: &mut dyn MergeContext) -> Option<PathState> {
         loop {
             let waiting: SmallVec<[usize; 4]> = (0..self.0.len()).filter(|&index| self.0[index].0 == node).collect();
             waiting.iter().for_each(|&index| self.drop_unopposed_tests(index));
@@ -152,7 +152,7 @@ impl LivePaths {
                 .enumerate()
                 .flat_map(|(position, &first)| waiting[position + 1..].iter().map(move |&second| (first, second)));
             let Some((first, second)) =
-                pairs.max_by_key(|&(left, right)| self.0[left].1.shared_tests(&self.0[right].1))
+                pairs.max_by_key(|&(left, right)| self.0[left].1.shared_test_count(&self.0[right].1))
             else {
                 return waiting.first().map(|&index| self.0.remove(index).1);
             };

@@ -1,9 +1,10 @@
 //! Executes READ and OPEN statements.
 
-use super::machine::Machine;
+use super::machine::SymbolicExecutor;
 use super::paths::{LiteralRole, MergeContext, PathState};
 use crate::code::{
-    CodeNodeId, CodeVariable, NodeKind, Open, Owner, ReadStatement, changed_variables, defined_variables, in_order,
+    CodeNodeId, CodeVariable, NodeKind, OpenStatement, Owner, ReadStatement, changed_variables, defined_variables,
+    topological_order,
 };
 use crate::expression::{DataExpression, DataOperator, Value};
 use crate::startup::conditions::{ExecutedRead, InputVariable};
@@ -12,7 +13,7 @@ use crate::startup::values::{SymbolicValue, ValueOperation};
 /// The unit number of standard input.
 const STANDARD_INPUT: i128 = 5;
 
-impl<'f> Machine<'_, 'f> {
+impl<'f> SymbolicExecutor<'_, 'f> {
     /// Returns the identifier of the file with the given name.
     fn file_number(&mut self, name: SymbolicValue) -> u32 {
         let next = self.file_numbers.len() as u32;
@@ -20,11 +21,11 @@ impl<'f> Machine<'_, 'f> {
     }
 
     /// Executes an OPEN.
-    pub(super) fn open(&mut self, state: &mut PathState, open: &Open) {
+    pub(super) fn open(&mut self, state: &mut PathState, open: &OpenStatement) {
         self.forget_variables(state, open.new_unit.as_slice(), false);
         let Some(unit) = open.unit.clone().or(open.new_unit.map(DataExpression::Variable)) else { return };
-        let unit = self.value(state, &unit);
-        let name = self.value(state, open.file.as_ref().unwrap_or(&DataExpression::Unknown));
+        let unit = self.evaluate(state, &unit);
+        let name = self.evaluate(state, open.file.as_ref().unwrap_or(&DataExpression::Unknown));
         let file = self.file_number(name);
         self.connections.insert(unit, file);
     }
@@ -36,12 +37,12 @@ impl<'f> Machine<'_, 'f> {
         node: CodeNodeId,
         read: &'f ReadStatement,
     ) -> Vec<(CodeNodeId, PathState)> {
-        let handlers = match self.program.group(self.frame().procedure, &read.form) {
+        let handlers = match self.program.namelist_group(self.frame().procedure, &read.form) {
             // Errors in a group are reported by the check of its names and types.
-            Some(group) => vec![(read.end, self.read_group(&mut state, node, read, group))],
+            Some(group) => vec![(read.on_end_of_file, self.read_group(&mut state, node, read, group))],
             None => {
                 self.forget_variables(&mut state, &defined_variables(read), false);
-                vec![(read.end, self.builder().unknown()), (read.error, self.builder().unknown())]
+                vec![(read.on_end_of_file, self.builder().unknown()), (read.on_error, self.builder().unknown())]
             }
         };
         let (mut paths, mut succeeding) = (Vec::new(), Some(state));
@@ -70,8 +71,8 @@ impl<'f> Machine<'_, 'f> {
                 && let (DataExpression::Variable(variable), DataExpression::Constant(Value::Integer(0 | 1))) =
                     (&**left, &**right)
                 && matches!(self.declaration(*variable).owner, Owner::Dummy(_))
-                && in_order(&code.nodes, *then_node).contains(&node)
-                && !in_order(&code.nodes, *else_node).contains(&node)
+                && topological_order(&code.nodes, *then_node).contains(&node)
+                && !topological_order(&code.nodes, *else_node).contains(&node)
                 && !is_assigned(*variable)
             {
                 let slot = self.slot(*variable);
@@ -90,12 +91,12 @@ impl<'f> Machine<'_, 'f> {
         (group, members): (&str, Vec<(&str, &'f CodeVariable)>),
     ) -> SymbolicValue {
         let (procedure, index) = (self.frame().procedure, self.trace.reads.len() as u32);
-        if self.trace.readers.insert(procedure) {
-            self.last_read = self.trace.steps;
+        if self.trace.reading_procedures.insert(procedure) {
+            self.last_read_step = self.trace.steps;
             self.find_reader_selectors(node);
         }
         let unit = match &read.unit {
-            Some(unit) => self.value(state, unit),
+            Some(unit) => self.evaluate(state, unit),
             None if read.is_internal => self.builder().unknown(),
             None => self.builder().integer(STANDARD_INPUT),
         };
@@ -103,13 +104,13 @@ impl<'f> Machine<'_, 'f> {
             let name = if read.unit.is_none() { unit } else { self.builder().unknown() };
             self.file_number(name)
         });
-        let location = self.program.place(procedure, self.frame().code.nodes[node].site);
-        let path = self.conditions(state);
+        let location = self.program.location_text(procedure, self.frame().code.nodes[node].site);
+        let path = self.path_conditions(state);
         self.trace.reads.push(ExecutedRead {
             group: group.to_owned(),
             file,
-            place: location,
-            path,
+            location,
+            path_condition: path,
             loop_entry: self.loop_entry,
         });
         for (name, member) in members {
@@ -121,6 +122,6 @@ impl<'f> Machine<'_, 'f> {
             self.trace.inputs.push(InputVariable { read: index, name: name.to_owned(), is_array, allocation });
             state.set(slot, Some(self.builder().operation(ValueOperation::Input(input), vec![previous])));
         }
-        self.builder().operation(ValueOperation::Found(index), Vec::new())
+        self.builder().operation(ValueOperation::GroupFound(index), Vec::new())
     }
 }

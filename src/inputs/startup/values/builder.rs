@@ -16,7 +16,7 @@ struct Influence {
     is_input: bool,
     /// Whether some namelist file can make the value certainly false (index 0) or certainly true (index 1). For a value
     /// that is not logical, both entries state whether the value can be known.
-    can_be: [bool; 2],
+    can_evaluate_to: [bool; 2],
 }
 
 /// Builds a graph of symbolic values.
@@ -28,14 +28,19 @@ pub(crate) struct ValueBuilder {
     by_node: FxHashMap<ValueNode, SymbolicValue>,
     /// The node of each constant. The key is a byte encoding of the constant, because reals cannot be hashed.
     by_constant: FxHashMap<Vec<u8>, SymbolicValue>,
-    unknowns: u32,
+    unknown_count: u32,
 }
 
 impl Default for ValueBuilder {
     fn default() -> Self {
         let (by_node, by_constant) = Default::default();
-        let mut builder =
-            ValueBuilder { graph: ValueGraph::default(), influences: Vec::new(), by_node, by_constant, unknowns: 0 };
+        let mut builder = ValueBuilder {
+            graph: ValueGraph::default(),
+            influences: Vec::new(),
+            by_node,
+            by_constant,
+            unknown_count: 0,
+        };
         // These become `FALSE`, `TRUE` and `OMITTED`.
         builder.scalar(Value::Logical(false));
         builder.scalar(Value::Logical(true));
@@ -47,8 +52,8 @@ impl Default for ValueBuilder {
 impl ValueBuilder {
     /// Returns a new unknown value.
     pub(crate) fn unknown(&mut self) -> SymbolicValue {
-        self.unknowns = (self.unknowns + 1) % (SymbolicValue::FIRST_UNKNOWN - 1);
-        SymbolicValue(SymbolicValue::FIRST_UNKNOWN + self.unknowns)
+        self.unknown_count = (self.unknown_count + 1) % (SymbolicValue::FIRST_UNKNOWN - 1);
+        SymbolicValue(SymbolicValue::FIRST_UNKNOWN + self.unknown_count)
     }
 
     /// Returns a scalar constant.
@@ -69,7 +74,11 @@ impl ValueBuilder {
         }
         let operation = ValueOperation::Constant(self.graph.constants.len() as u32);
         self.graph.constants.push(data);
-        let value = self.add(operation, Vec::new(), Influence { has_input: false, is_input: false, can_be: [true; 2] });
+        let value = self.add(
+            operation,
+            Vec::new(),
+            Influence { has_input: false, is_input: false, can_evaluate_to: [true; 2] },
+        );
         self.by_constant.insert(key, value);
         value
     }
@@ -84,8 +93,8 @@ impl ValueBuilder {
 
     fn influence(&self, value: SymbolicValue) -> Influence {
         match value {
-            SymbolicValue::FALSE => Influence { has_input: false, is_input: false, can_be: [true, false] },
-            SymbolicValue::TRUE => Influence { has_input: false, is_input: false, can_be: [false, true] },
+            SymbolicValue::FALSE => Influence { has_input: false, is_input: false, can_evaluate_to: [true, false] },
+            SymbolicValue::TRUE => Influence { has_input: false, is_input: false, can_evaluate_to: [false, true] },
             _ => self.influences.get(value.0 as usize).copied().unwrap_or_default(),
         }
     }
@@ -114,7 +123,7 @@ impl ValueBuilder {
 
     /// Returns whether some namelist file may make a condition certainly true.
     pub(crate) fn can_hold(&self, value: SymbolicValue) -> bool {
-        self.influence(value).can_be[1]
+        self.influence(value).can_evaluate_to[1]
     }
 
     /// Returns the value of an integer constant.
@@ -158,30 +167,30 @@ impl ValueBuilder {
 
     /// Returns the negation of a condition.
     pub(crate) fn not(&mut self, condition: SymbolicValue) -> SymbolicValue {
-        self.negated(condition).unwrap_or_else(|| self.operation(ValueOperation::Not, vec![condition]))
+        self.negated_operand(condition).unwrap_or_else(|| self.operation(ValueOperation::Not, vec![condition]))
     }
 
     /// Returns `x` if a condition has the form `.not. x`.
-    pub(crate) fn negated(&self, condition: SymbolicValue) -> Option<SymbolicValue> {
+    pub(crate) fn negated_operand(&self, condition: SymbolicValue) -> Option<SymbolicValue> {
         if let (ValueOperation::Not, &[operand]) = self.graph.parts(condition)? { Some(operand) } else { None }
     }
 
     /// Returns the conjunction of two conditions.
     pub(crate) fn and(&mut self, left: SymbolicValue, right: SymbolicValue) -> SymbolicValue {
-        self.connect(ValueOperation::And, SymbolicValue::FALSE, [left, right])
+        self.connective(ValueOperation::And, SymbolicValue::FALSE, [left, right])
     }
 
     /// Returns the conjunction of any number of conditions.
-    pub(crate) fn all(&mut self, conditions: impl IntoIterator<Item = SymbolicValue>) -> SymbolicValue {
+    pub(crate) fn conjunction(&mut self, conditions: impl IntoIterator<Item = SymbolicValue>) -> SymbolicValue {
         conditions.into_iter().fold(SymbolicValue::TRUE, |conjunction, condition| self.and(conjunction, condition))
     }
 
     /// Returns the disjunction of two conditions.
     pub(crate) fn or(&mut self, left: SymbolicValue, right: SymbolicValue) -> SymbolicValue {
-        self.connect(ValueOperation::Or, SymbolicValue::TRUE, [left, right])
+        self.connective(ValueOperation::Or, SymbolicValue::TRUE, [left, right])
     }
 
-    fn connect(
+    fn connective(
         &mut self,
         operation: ValueOperation,
         decisive: SymbolicValue,
@@ -211,7 +220,7 @@ impl ValueBuilder {
             _ if then_value.is_unknown() && else_value.is_unknown() => self.unknown(),
             (_, SymbolicValue::TRUE, SymbolicValue::FALSE) => condition,
             (_, SymbolicValue::FALSE, SymbolicValue::TRUE) => self.not(condition),
-            _ => match self.negated(condition) {
+            _ => match self.negated_operand(condition) {
                 Some(opposite) => self.choice(opposite, else_value, then_value),
                 None => self.operation(ValueOperation::Choice, vec![condition, then_value, else_value]),
             },
@@ -225,20 +234,20 @@ impl ValueBuilder {
         }
         let influence_of =
             |index: usize| operands.get(index).map_or(Influence::default(), |&operand| self.influence(operand));
-        let can_be_known = |index: usize| influence_of(index).can_be.contains(&true);
+        let can_be_known = |index: usize| influence_of(index).can_evaluate_to.contains(&true);
         let can_be = match operation {
-            ValueOperation::Input(_) | ValueOperation::Found(_) => [true; 2],
-            ValueOperation::Not => [influence_of(0).can_be[1], influence_of(0).can_be[0]],
+            ValueOperation::Input(_) | ValueOperation::GroupFound(_) => [true; 2],
+            ValueOperation::Not => [influence_of(0).can_evaluate_to[1], influence_of(0).can_evaluate_to[0]],
             ValueOperation::And => [
-                influence_of(0).can_be[0] || influence_of(1).can_be[0],
-                influence_of(0).can_be[1] && influence_of(1).can_be[1],
+                influence_of(0).can_evaluate_to[0] || influence_of(1).can_evaluate_to[0],
+                influence_of(0).can_evaluate_to[1] && influence_of(1).can_evaluate_to[1],
             ],
             ValueOperation::Or => [
-                influence_of(0).can_be[0] && influence_of(1).can_be[0],
-                influence_of(0).can_be[1] || influence_of(1).can_be[1],
+                influence_of(0).can_evaluate_to[0] && influence_of(1).can_evaluate_to[0],
+                influence_of(0).can_evaluate_to[1] || influence_of(1).can_evaluate_to[1],
             ],
             ValueOperation::Choice => {
-                [0, 1].map(|truth| influence_of(1).can_be[truth] || influence_of(2).can_be[truth])
+                [0, 1].map(|truth| influence_of(1).can_evaluate_to[truth] || influence_of(2).can_evaluate_to[truth])
             }
             ValueOperation::Array => [(0..operands.len()).any(can_be_known); 2],
             ValueOperation::Store(_) => {
@@ -262,7 +271,7 @@ impl ValueBuilder {
             ValueOperation::Select(_) | ValueOperation::Convert(_) => influence_of(0).is_input,
             _ => false,
         };
-        self.add(operation, operands, Influence { has_input, is_input, can_be })
+        self.add(operation, operands, Influence { has_input, is_input, can_evaluate_to: can_be })
     }
 
     /// Returns the result of an operation whose operands are constants. For `ValueOperation::Store`, the array operand
@@ -270,7 +279,7 @@ impl ValueBuilder {
     fn folded(&self, operation: ValueOperation, operands: &[SymbolicValue]) -> Option<Data> {
         if matches!(
             operation,
-            ValueOperation::Input(_) | ValueOperation::Found(_) | ValueOperation::AtLeast | ValueOperation::Array
+            ValueOperation::Input(_) | ValueOperation::GroupFound(_) | ValueOperation::AtLeast | ValueOperation::Array
         ) {
             return None;
         }
@@ -278,7 +287,7 @@ impl ValueBuilder {
         let mut data = Vec::new();
         for (index, &operand) in operands.iter().enumerate() {
             let is_overwritten = matches!(operation, ValueOperation::Store(_)) && index == 1 && operand.is_unknown();
-            data.push(if is_overwritten { unknown.clone() } else { self.data(operand)? });
+            data.push(if is_overwritten { unknown.clone() } else { self.constant_data(operand)? });
         }
         // A string that is cut to an unknown length keeps its node, which shows that the string is not blank.
         let is_cut = operation == ValueOperation::Convert(DataType::Character(None));
@@ -288,7 +297,7 @@ impl ValueBuilder {
 
     /// Returns the scalar or array that a symbolic value denotes, if the value is a constant or an array constructor of
     /// constants.
-    fn data(&self, value: SymbolicValue) -> Option<Data> {
+    fn constant_data(&self, value: SymbolicValue) -> Option<Data> {
         let (operation, operands) = self.graph.parts(value)?;
         let operands: Vec<&Data> =
             operands.iter().map(|&operand| self.graph.constant(operand)).collect::<Option<_>>()?;

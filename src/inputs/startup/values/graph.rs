@@ -36,7 +36,7 @@ pub(crate) enum ValueOperation {
     /// previous value.
     Input(u32),
     /// Whether the namelist READ with this index finds its group in the file.
-    Found(u32),
+    GroupFound(u32),
     /// The second operand if the first is true, and otherwise the third.
     Choice,
     /// `.not.`
@@ -97,7 +97,7 @@ impl ValueGraph {
     }
 
     /// Returns the name of an intrinsic function.
-    pub(crate) fn function(&self, index: u32) -> &str {
+    pub(crate) fn function_name(&self, index: u32) -> &str {
         &self.functions[index as usize]
     }
 
@@ -122,7 +122,7 @@ impl ValueGraph {
 
     /// Returns the part of the graph on which the given values depend, and updates these values to refer to the new
     /// graph.
-    pub(crate) fn restricted(&self, values: Vec<&mut SymbolicValue>) -> ValueGraph {
+    pub(crate) fn subgraph(&self, values: Vec<&mut SymbolicValue>) -> ValueGraph {
         let fixed = [SymbolicValue::FALSE, SymbolicValue::TRUE, SymbolicValue::OMITTED];
         let roots: Vec<SymbolicValue> = values.iter().map(|value| **value).chain(fixed).collect();
         let mut graph = ValueGraph { functions: self.functions.clone(), ..ValueGraph::default() };

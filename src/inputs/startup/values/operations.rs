@@ -2,7 +2,8 @@
 
 use super::graph::{ValueGraph, ValueOperation};
 use crate::evaluate::{
-    Data, assigned_value, both, call_intrinsic, each, elements, negative, operation, section_numbers, substring,
+    Data, apply_operator, assigned_value, call_intrinsic, elements, map_elements, negate, section_indices, substring,
+    zip_elements,
 };
 use crate::expression::Value;
 
@@ -19,19 +20,23 @@ pub(crate) fn apply(graph: &ValueGraph, applied: ValueOperation, operands: &[&Da
         (ValueOperation::Choice, &[condition, then_value, else_value]) => match truth(condition) {
             Some(true) => then_value.clone(),
             Some(false) => else_value.clone(),
-            None => both(then_value.clone(), else_value.clone(), &|left, right| (left == right).then(|| left.clone())),
+            None => zip_elements(then_value.clone(), else_value.clone(), &|left, right| {
+                (left == right).then(|| left.clone())
+            }),
         },
-        (ValueOperation::Not, &[operand]) => each(operand.clone(), &|value| Some(Value::Logical(!logical(value)?))),
-        (ValueOperation::And, &[left, right]) => connected(left, right, false),
-        (ValueOperation::Or, &[left, right]) => connected(left, right, true),
-        (ValueOperation::Negate, &[operand]) => each(operand.clone(), &negative),
+        (ValueOperation::Not, &[operand]) => {
+            map_elements(operand.clone(), &|value| Some(Value::Logical(!logical(value)?)))
+        }
+        (ValueOperation::And, &[left, right]) => evaluate_connective(left, right, false),
+        (ValueOperation::Or, &[left, right]) => evaluate_connective(left, right, true),
+        (ValueOperation::Negate, &[operand]) => map_elements(operand.clone(), &negate),
         (ValueOperation::Binary(operator), &[left, right]) => {
-            both(left.clone(), right.clone(), &|left, right| operation(operator, left, right))
+            zip_elements(left.clone(), right.clone(), &|left, right| apply_operator(operator, left, right))
         }
         (ValueOperation::Function(name), _) => {
-            call_intrinsic(graph.function(name), operands.iter().map(|&operand| operand.clone()).collect())
+            call_intrinsic(graph.function_name(name), operands.iter().map(|&operand| operand.clone()).collect())
         }
-        (ValueOperation::Convert(to), &[operand]) => each(operand.clone(), &|value| assigned_value(value, to)),
+        (ValueOperation::Convert(to), &[operand]) => map_elements(operand.clone(), &|value| assigned_value(value, to)),
         (ValueOperation::Array, _) => {
             Data::Array(operands.iter().flat_map(|operand| elements(operand)).cloned().collect())
         }
@@ -69,7 +74,7 @@ fn is_omitted(data: &Data) -> bool {
 }
 
 /// Evaluates `left .and. right` if `deciding_value` is false, and `left .or. right` if it is true, element by element.
-fn connected(left: &Data, right: &Data, deciding_value: bool) -> Data {
+fn evaluate_connective(left: &Data, right: &Data, deciding_value: bool) -> Data {
     let pair = |left: &Option<Value>, right: &Option<Value>| {
         let decided = Some(Value::Logical(deciding_value));
         if *left == decided || *right == decided { decided } else { left.as_ref().and(right.clone()) }
@@ -140,6 +145,6 @@ fn positions(bounds: &Data, ranges: u16, mut subscripts: &[&Data]) -> Option<Vec
         };
         triplets.push([first, last, step]);
     }
-    let positions = section_numbers(&bounds, &triplets, MAX_ELEMENTS as i128)?;
+    let positions = section_indices(&bounds, &triplets, MAX_ELEMENTS as i128)?;
     (!bounds.is_empty() && positions.iter().all(|&position| position < MAX_ELEMENTS)).then_some(positions)
 }

@@ -16,7 +16,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::dimension::AxisBasis;
 use super::file::AxisFile;
-use super::model::written;
+use super::model::display_name;
 use super::reasons::AxisReason;
 use super::rules::{MIXED_AXIS_RANGE, MIXED_LENGTHS};
 use super::sites::{FileSites, IndexOrigin, TupleRole};
@@ -24,15 +24,16 @@ use operands::OperandLength;
 use pairs::{LengthFact, LengthUse};
 
 /// Returns the evidence of a file about counts and capacities.
-pub(super) fn facts(sites: &FileSites) -> Vec<LengthFact> {
+pub(super) fn length_facts(sites: &FileSites) -> Vec<LengthFact> {
     let mut facts = sites.prefixes.clone();
     let loops = sites.ranges.iter().filter(|range| range.counter.is_some());
     facts.extend(loops.filter_map(|range| Some((LengthUse::Range, range.unit.index(), [range.length?; 2]))));
-    for (unit, operands) in &sites.conforming {
+    for (unit, operands) in &sites.conforming_operands {
         let sections = operands.iter().filter(|operand| operand.variable != operand.extent);
         facts.extend(sections.map(|operand| (LengthUse::Range, unit.index(), [operand.variable; 2])));
-        let variables =
-            comparable(operands).map(|pair| pair.map(|operand| operand.variable)).filter(|[left, right]| left < right);
+        let variables = comparable_pairs(operands)
+            .map(|pair| pair.map(|operand| operand.variable))
+            .filter(|[left, right]| left < right);
         facts.extend(variables.map(|pair| (LengthUse::Conforming, unit.index(), pair)));
     }
     facts.extend(loop_prefixes(sites));
@@ -59,7 +60,7 @@ fn loop_prefixes(sites: &FileSites) -> FxHashSet<LengthFact> {
 }
 
 /// Returns the ordered pairs of operands that conform only if their two variables are equal.
-fn comparable(operands: &[OperandLength]) -> impl Iterator<Item = [&OperandLength; 2]> {
+fn comparable_pairs(operands: &[OperandLength]) -> impl Iterator<Item = [&OperandLength; 2]> {
     let pairs = operands.iter().flat_map(move |left| operands.iter().map(move |right| [left, right]));
     pairs.filter(|[left, right]| left.offset == right.offset && left.variable != right.variable)
 }
@@ -75,9 +76,9 @@ pub(super) fn findings(file: &AxisFile<'_>) -> Vec<Finding> {
         if capacity == count || constant(capacity) == Some(1) || constant(count).is_some() {
             return None;
         }
-        let [actual, expected] = sizes.map(|size| written(&model.variables[size].key));
+        let [actual, expected] = sizes.map(|size| display_name(&model.variables[size].key));
         let (rule, remark, reason) = if let Some(usage) = model.lengths.usage(count, capacity) {
-            let other_procedures = counted(usage.consistent.len(), "other procedure");
+            let other_procedures = counted(usage.consistent_procedures.len(), "other procedure");
             let remark = format!("Arrays of this size are used only up to this count in {other_procedures}");
             (&MIXED_LENGTHS, remark, (!usage.is_deliberate).then_some(AxisReason::SizesMayBeEqual))
         } else if has_foreign_size(file, suspect, sizes) {
@@ -94,16 +95,16 @@ pub(super) fn findings(file: &AxisFile<'_>) -> Vec<Finding> {
         let [text, other_text] = [suspect, right].map(|operand| file.text(operand.statement, operand.span));
         let message = format!("'{text}' has the length of '{other_text}' only if '{actual}' equals '{expected}'");
         let mut finding = file.finding(rule, suspect.statement, reason, message);
-        finding.concerns(&actual);
-        finding.concerns(&expected);
+        finding.add_subject(&actual);
+        finding.add_subject(&expected);
         finding
             .blame(file.location(suspect.span), format!("sized by '{actual}' in dimension {}", suspect.dimension + 1));
         finding.cite(file.location(right.span), format!("sized by '{expected}'"));
-        finding.remark(remark);
+        finding.add_remark(remark);
         Some(finding)
     };
-    let groups = file.sites.conforming.iter();
-    groups.filter_map(|(unit, operands)| comparable(operands).find_map(|pair| check(*unit, pair))).collect()
+    let groups = file.sites.conforming_operands.iter();
+    groups.filter_map(|(unit, operands)| comparable_pairs(operands).find_map(|pair| check(*unit, pair))).collect()
 }
 
 /// Tests whether a section ends at the size of unrelated arrays, as in `y(1:nx) = dy(1:ny)` for `y(ny)`. One module or
@@ -112,7 +113,7 @@ fn has_foreign_size(file: &AxisFile<'_>, section: &OperandLength, [actual, expec
     let model = file.model;
     let owner = |variable: usize| {
         let variable = Some(&model.variables[variable])
-            .filter(|declaration| declaration.is_extent && !declaration.is_local && !declaration.is_missing)?;
+            .filter(|declaration| declaration.is_extent && !declaration.is_local && !declaration.is_undeclared)?;
         Some(variable.key.rsplit_once("::")?.0).filter(|owner| !owner.is_empty())
     };
     let dimension = file.dimension(section.array, section.dimension);
@@ -120,7 +121,7 @@ fn has_foreign_size(file: &AxisFile<'_>, section: &OperandLength, [actual, expec
         dimension_axis.basis == AxisBasis::Bounds && dimension_axis.witnesses == [expected]
     }) && owner(actual).is_some_and(|actual_owner| owner(expected) == Some(actual_owner))
         && model.links.get(&(actual.min(expected), actual.max(expected))) == Some(&1)
-        && model.lengths.keys(actual, expected).is_some_and(|(_, is_related)| !is_related)
+        && model.lengths.source_pairs(actual, expected).is_some_and(|(_, is_related)| !is_related)
 }
 
 /// Returns the names in the comparisons of a unit that tell a full array from a partly used one, the count first.

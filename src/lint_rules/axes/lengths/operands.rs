@@ -2,7 +2,7 @@
 
 use camfort_semantics::names::PartClass;
 use camfort_source::{Span, limits};
-use camfort_syntax::forms::{Shifted, as_reference, terms};
+use camfort_syntax::forms::{ShiftedExpression, as_reference, terms};
 use camfort_syntax::intrinsics::{self, IntrinsicClass};
 use camfort_syntax::{
     Argument, ArgumentValue, BinaryOperator, ConstructId, Expression, ExpressionKind, Reference, Section, StatementId,
@@ -39,7 +39,7 @@ type OperandShape = Vec<Vec<OperandLength>>;
 /// The shapes of the masks of WHERE constructs.
 pub(in crate::axes) type MaskShapes = FxHashMap<ConstructId, OperandShape>;
 
-fn conform(mut shape: OperandShape, other_shape: OperandShape) -> OperandShape {
+fn combine_shapes(mut shape: OperandShape, other_shape: OperandShape) -> OperandShape {
     if shape.is_empty() {
         return other_shape;
     }
@@ -54,7 +54,7 @@ impl IndexReader<'_> {
     pub(in crate::axes) fn read_operands(&mut self, kind: &StatementKind, masks: &mut MaskShapes) {
         let construct = self.tree.construct_of[self.statement];
         let mask = construct.and_then(|id| masks.get(&id)).cloned().unwrap_or_default();
-        let shape = conform(mask, self.statement_shape(kind));
+        let shape = combine_shapes(mask, self.statement_shape(kind));
         if let (StatementKind::WhereConstruct(_), Some(construct)) = (kind, construct) {
             masks.insert(construct, shape.clone());
         }
@@ -63,7 +63,7 @@ impl IndexReader<'_> {
 
     fn add_conforming(&mut self, shape: OperandShape) {
         let groups = shape.into_iter().filter(|lengths| (2..=MAX_OPERANDS).contains(&lengths.len()));
-        self.sites.conforming.extend(groups.map(|lengths| (self.unit, lengths)));
+        self.sites.conforming_operands.extend(groups.map(|lengths| (self.unit, lengths)));
     }
 
     fn statement_shape(&mut self, kind: &StatementKind) -> OperandShape {
@@ -71,16 +71,16 @@ impl IndexReader<'_> {
             let (left, right) = (self.reference_shape(target), self.shape(value));
             let is_pointer = matches!(kind, StatementKind::PointerAssignment { .. });
             if left.is_empty() || !(is_pointer || self.is_whole_allocatable(target)) {
-                return conform(left, right);
+                return combine_shapes(left, right);
             }
             let is_null = as_reference(value).and_then(|call| self.intrinsic_name(call)) == Some("null");
             if !is_null && self.resolved.rank(self.tree, self.statement, value) != Some(0) {
-                self.resize(&left, &right);
+                self.record_resize(&left, &right);
             }
             right
         } else if let StatementKind::If { condition, action } | StatementKind::Where { mask: condition, action } = kind
         {
-            conform(self.shape(condition), self.statement_shape(&action.kind))
+            combine_shapes(self.shape(condition), self.statement_shape(&action.kind))
         } else if let StatementKind::IfThen(condition)
         | StatementKind::ElseIf(condition, _)
         | StatementKind::WhereConstruct(condition)
@@ -95,18 +95,19 @@ impl IndexReader<'_> {
     }
 
     fn is_whole_allocatable(&mut self, target: &Reference) -> bool {
-        let entity = self.identities.of_parts(self.statement, &target.parts).pop();
-        target.arguments().next().is_none() && entity.is_some_and(|entity| self.identities.all[entity].is_allocatable)
+        let entity = self.identities.entities_of_parts(self.statement, &target.parts).pop();
+        target.arguments().next().is_none()
+            && entity.is_some_and(|entity| self.identities.entities[entity].is_allocatable)
     }
 
     /// Records that a pointer or an allocatable array takes the shape of a value.
-    fn resize(&mut self, target: &OperandShape, value: &[Vec<OperandLength>]) {
+    fn record_resize(&mut self, target: &OperandShape, value: &[Vec<OperandLength>]) {
         for (dimension, lengths) in target.iter().enumerate() {
             let source = value
                 .get(dimension)
                 .and_then(|source_lengths| source_lengths.first())
                 .filter(|length| length.offset == 0);
-            self.sites.resized.extend(
+            self.sites.resized_extents.extend(
                 lengths.iter().map(|length| (length.extent, source.map(|source_length| source_length.variable))),
             );
         }
@@ -121,7 +122,7 @@ impl IndexReader<'_> {
                 self.shape(inner)
             }
             ExpressionKind::Binary(chain) if !matches!(chain.rest.first(), Some((BinaryOperator::Defined(_), _))) => {
-                chain.operands().map(|operand| self.shape(operand)).fold(Vec::new(), conform)
+                chain.operands().map(|operand| self.shape(operand)).fold(Vec::new(), combine_shapes)
             }
             _ => Vec::new(),
         }
@@ -136,10 +137,10 @@ impl IndexReader<'_> {
         if intrinsic.and_then(intrinsics::function).is_some_and(|function| function.class == IntrinsicClass::Elemental)
             || interface.is_some_and(|interface| interface.is_elemental)
         {
-            return shapes.into_iter().fold(Vec::new(), conform);
+            return shapes.into_iter().fold(Vec::new(), combine_shapes);
         }
         if let Some(name) = intrinsic.filter(|name| REDUCTIONS.contains(name) || *name == "spread") {
-            let mut shape = shapes.into_iter().fold(Vec::new(), conform);
+            let mut shape = shapes.into_iter().fold(Vec::new(), combine_shapes);
             match self.dimension_argument(call) {
                 Some(dimension) if name == "spread" && !shape.is_empty() && dimension <= shape.len() => {
                     shape.insert(dimension, Vec::new())
@@ -149,7 +150,7 @@ impl IndexReader<'_> {
             }
             return shape;
         } else if self.tree.names.text(name) == "move_alloc" {
-            shapes.iter().for_each(|shape| self.resize(shape, &[]));
+            shapes.iter().for_each(|shape| self.record_resize(shape, &[]));
         } else {
             shapes.into_iter().for_each(|shape| self.add_conforming(shape));
         }
@@ -181,8 +182,8 @@ impl IndexReader<'_> {
         if !items.is_empty() && items.iter().all(|item| item.expression().is_some()) {
             return None;
         }
-        let entity = *self.identities.of_parts(statement, &reference.parts).get(position)?;
-        let (array, start) = (self.array(entity, rank as usize), reference.parts[0].name.span.start);
+        let entity = *self.identities.entities_of_parts(statement, &reference.parts).get(position)?;
+        let (array, start) = (self.intern_array(entity, rank as usize), reference.parts[0].name.span.start);
         let span = Span::new(start, part.lists.first().map_or(part.name.span, |list| list.span).end.max(start));
         self.operands.insert(array);
         let mut shape = Vec::new();
@@ -197,10 +198,10 @@ impl IndexReader<'_> {
                 }
                 Some(_) => return None,
             };
-            let extent = self.extent(entity, dimension);
+            let extent = self.extent_variable(entity, dimension);
             let length = match (section.lower.as_deref(), &section.upper, &section.stride) {
                 (None, None, None) => Some((extent, 0)),
-                (lower, Some(upper), None) => self.length(lower, upper),
+                (lower, Some(upper), None) => self.range_length(lower, upper),
                 _ => None,
             };
             let operand =
@@ -211,10 +212,11 @@ impl IndexReader<'_> {
     }
 
     /// Returns the length of a range as a variable and an offset. An omitted lower bound is taken to be 1.
-    fn length(&mut self, lower: Option<&Expression>, upper: &Expression) -> Option<(usize, i64)> {
-        let skipped = lower.map_or(Some(0), |lower| Shifted::new(lower).distance_from(Shifted::literal(1)))?;
+    fn range_length(&mut self, lower: Option<&Expression>, upper: &Expression) -> Option<(usize, i64)> {
+        let skipped = lower
+            .map_or(Some(0), |lower| ShiftedExpression::new(lower).distance_from(ShiftedExpression::literal(1)))?;
         let term = terms(upper).first()?.1;
-        let offset = Shifted::new(upper).distance_from(Shifted::new(term))?.checked_sub(skipped)?;
-        Some((self.designated(as_reference(term)?)?, offset))
+        let offset = ShiftedExpression::new(upper).distance_from(ShiftedExpression::new(term))?.checked_sub(skipped)?;
+        Some((self.designated_variable(as_reference(term)?)?, offset))
     }
 }

@@ -32,8 +32,8 @@ pub(in crate::axes) type LengthFact = (LengthUse, usize, [usize; 2]);
 #[derive(Debug, Default)]
 pub(super) struct PairUsage {
     /// The procedures that select the used part of an array, and never mix the two lengths.
-    pub consistent: FxHashSet<usize>,
-    mixing: FxHashSet<usize>,
+    pub consistent_procedures: FxHashSet<usize>,
+    mixing_procedures: FxHashSet<usize>,
     /// Whether the capacity is a constant, or a procedure that knows the count declares an array with the capacity.
     pub is_deliberate: bool,
 }
@@ -80,7 +80,7 @@ impl ProgramLengths {
                 LengthUse::Prefix => {
                     for key in counts.into_iter().flat_map(|count| capacities.map(|capacity| [count, capacity])) {
                         let usage = lengths.pairs.entry(key).or_default();
-                        usage.consistent.insert(procedure);
+                        usage.consistent_procedures.insert(procedure);
                         usage.is_deliberate |=
                             variables[capacity_variable].is_local || variables[capacity].constant.is_some();
                     }
@@ -89,15 +89,15 @@ impl ProgramLengths {
             }
         }
         // A size that ends many ranges itself is not a mere capacity: the count is probably another name for it.
-        lengths
-            .pairs
-            .retain(|[_, capacity], usage| usage.consistent.len() > ranges.get(capacity).map_or(0, FxHashSet::len));
+        lengths.pairs.retain(|[_, capacity], usage| {
+            usage.consistent_procedures.len() > ranges.get(capacity).map_or(0, FxHashSet::len)
+        });
         for (procedure, count, capacity) in mixtures {
-            let (keys, _) = lengths.keys(count, capacity).unwrap_or_default();
+            let (keys, _) = lengths.source_pairs(count, capacity).unwrap_or_default();
             for key in keys {
                 let usage = lengths.pairs.entry(key).or_default();
-                usage.consistent.remove(&procedure);
-                usage.mixing.insert(procedure);
+                usage.consistent_procedures.remove(&procedure);
+                usage.mixing_procedures.insert(procedure);
             }
         }
         lengths
@@ -136,7 +136,7 @@ impl ProgramLengths {
 
     /// Returns the pairs from which two variables take their values, and whether the variables have a common source.
     /// Returns `None` if the count has only common sources.
-    pub(super) fn keys(&self, count: usize, capacity: usize) -> Option<(Vec<[usize; 2]>, bool)> {
+    pub(super) fn source_pairs(&self, count: usize, capacity: usize) -> Option<(Vec<[usize; 2]>, bool)> {
         let names =
             |variables: &[usize]| variables.iter().map(|&variable| self.namesakes[variable]).collect::<FxHashSet<_>>();
         let capacities = names(&self.ancestors(capacity, &|_| true)?);
@@ -152,12 +152,12 @@ impl ProgramLengths {
 
     /// Returns the evidence that `count` is the number of used elements in arrays of size `capacity`, if it suffices.
     pub(super) fn usage(&self, count: usize, capacity: usize) -> Option<&PairUsage> {
-        let (keys, is_related) = self.keys(count, capacity)?;
+        let (keys, is_related) = self.source_pairs(count, capacity)?;
         let usages = keys.iter().map(|key| &self.pairs[key]);
-        let doubt_count = |usage: &PairUsage| usage.mixing.len().saturating_sub(1) + usize::from(is_related);
+        let doubt_count = |usage: &PairUsage| usage.mixing_procedures.len().saturating_sub(1) + usize::from(is_related);
         let threshold = |usage: &PairUsage| MIN_CONSISTENT + CONSISTENT_PER_DOUBT * doubt_count(usage);
         usages
-            .filter(|usage| usage.consistent.len() >= threshold(usage))
-            .max_by_key(|usage| (usage.is_deliberate, usage.consistent.len()))
+            .filter(|usage| usage.consistent_procedures.len() >= threshold(usage))
+            .max_by_key(|usage| (usage.is_deliberate, usage.consistent_procedures.len()))
     }
 }

@@ -1,7 +1,7 @@
 //! Tests region inference on the example stencils of the paper, whose specifications are known.
 
 use super::{read, text};
-use crate::region::{Component, Inferred, RegionLanguage, infer_regions, shortest};
+use crate::region::{Component, InferredRegions, RegionLanguage, infer_regions, shortest_cover};
 use std::time::{Duration, Instant};
 
 fn points<const N: usize>(offsets: &[[i64; N]]) -> Vec<crate::region::SubscriptScheme> {
@@ -10,11 +10,11 @@ fn points<const N: usize>(offsets: &[[i64; N]]) -> Vec<crate::region::SubscriptS
 
 fn inferred(reads: &[crate::region::SubscriptScheme]) -> String {
     match infer_regions(reads, RegionLanguage::Paper) {
-        Inferred::Exact(union) => text(&union),
-        Inferred::Bounds { at_least, at_most } => {
+        InferredRegions::Exact(union) => text(&union),
+        InferredRegions::Bounds { at_least, at_most } => {
             format!("{} <= {}", at_least.as_ref().map(text).unwrap_or_default(), text(&at_most))
         }
-        Inferred::Nothing => "nothing".to_owned(),
+        InferredRegions::Nothing => "nothing".to_owned(),
     }
 }
 
@@ -110,16 +110,16 @@ fn shortest_joins_and_drops() {
         &points(&offsets.iter().map(|offset| [*offset]).collect::<Vec<_>>()),
         RegionLanguage::Paper,
     ) {
-        Inferred::Exact(union) => union,
+        InferredRegions::Exact(union) => union,
         result => panic!("{result:?}"),
     };
     let redundant_union = regions_of(&[0, 1, 2]).union(&regions_of(&[0, -1, -2])).union(&regions_of(&[0]));
-    assert_eq!(shortest(&redundant_union).as_ref().map(text).as_deref(), Some("C2"));
-    assert_eq!(shortest(&crate::region::Unf::empty(1)), None);
+    assert_eq!(shortest_cover(&redundant_union).as_ref().map(text).as_deref(), Some("C2"));
+    assert_eq!(shortest_cover(&crate::region::UnionNormalForm::empty(1)), None);
 }
 
 /// A sequence of numbers that looks random and is the same on every run.
-fn scattered(seed: u64) -> impl FnMut(u64) -> i64 {
+fn pseudo_random(seed: u64) -> impl FnMut(u64) -> i64 {
     let mut state = seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1;
     move |limit| {
         state ^= state << 13;
@@ -134,14 +134,16 @@ fn irregular_reads_take_bounded_time() {
     let _limit = super::timeout::time_limit();
     for (rank, count, reach) in [(1, 3000, 5000), (2, 64, 4), (4, 64, 1), (4, 64, 3), (7, 500, 1), (15, 200, 2)] {
         for free in [0, 4] {
-            let mut next = scattered(rank as u64 * 31 + count as u64 + free);
+            let mut next = pseudo_random(rank as u64 * 31 + count as u64 + free);
             let mut offset = || if next(20) < free as i64 { None } else { Some(next(2 * reach + 1) - reach as i64) };
             let reads: Vec<_> = (0..count).map(|_| read(&(0..rank).map(|_| offset()).collect::<Vec<_>>())).collect();
             let start = Instant::now();
             let inferred = infer_regions(&reads, RegionLanguage::Paper);
             // This limit is for a debug build on a busy machine. The usual time is a tenth of it.
             assert!(start.elapsed() < Duration::from_secs(40), "{rank} {count} {reach}: {:?}", start.elapsed());
-            let (Inferred::Exact(upper_bound) | Inferred::Bounds { at_most: upper_bound, .. }) = &inferred else {
+            let (InferredRegions::Exact(upper_bound) | InferredRegions::Bounds { at_most: upper_bound, .. }) =
+                &inferred
+            else {
                 continue;
             };
             let point = |read: &crate::region::SubscriptScheme| -> Vec<i64> {
@@ -150,7 +152,7 @@ fn irregular_reads_take_bounded_time() {
                     .map(|component| if let Component::Within(offset) = component { *offset } else { 99_999 })
                     .collect()
             };
-            assert!(reads.iter().all(|read| upper_bound.holds(&point(read))), "{rank} {count} {reach}");
+            assert!(reads.iter().all(|read| upper_bound.contains(&point(read))), "{rank} {count} {reach}");
         }
     }
 }

@@ -2,10 +2,11 @@
 //! loop variables, and fixed indices.
 
 use super::{read, text};
-use crate::region::DecodedIndex::{Fixed, Offset, SomeFixed};
+use crate::region::DecodedIndex::{Fixed, Offset, UnknownFixed};
 use crate::region::{
-    Budget, Component, DecodedIndex, Direction, Extent, HIGHEST_DIMENSION, Inferred, Interval, IntervalScheme, REACH,
-    RegionLanguage, Scheme, SubscriptScheme, Unf, coalesce, infer_regions, join, shortest, split,
+    Budget, Component, DecodedIndex, Direction, Extent, InferredRegions, Interval, IntervalScheme, MAX_DIMENSION,
+    MAX_ENCODED_MAGNITUDE, RegionLanguage, Scheme, SubscriptScheme, UnionNormalForm, coalesce, infer_regions, join,
+    shortest_cover, split,
 };
 use proptest::prelude::*;
 use std::time::{Duration, Instant};
@@ -22,18 +23,18 @@ fn free(offset: i64) -> Option<DecodedIndex> {
     Some(Offset(Direction::Free, offset))
 }
 
-fn places(reads: &[&[Option<DecodedIndex>]]) -> Vec<SubscriptScheme> {
-    let code = |index: &Option<DecodedIndex>| index.map(|index| index.code().expect("it has an integer"));
+fn reads_from_indices(reads: &[&[Option<DecodedIndex>]]) -> Vec<SubscriptScheme> {
+    let code = |index: &Option<DecodedIndex>| index.map(|index| index.encode().expect("it has an integer"));
     reads.iter().map(|indices| read(&indices.iter().map(code).collect::<Vec<_>>())).collect()
 }
 
 fn inferred(reads: &[SubscriptScheme]) -> String {
     match infer_regions(reads, RegionLanguage::Extended) {
-        Inferred::Exact(union) => text(&union),
-        Inferred::Bounds { at_least, at_most } => {
+        InferredRegions::Exact(union) => text(&union),
+        InferredRegions::Bounds { at_least, at_most } => {
             format!("{} <= {}", at_least.as_ref().map(text).unwrap_or_default(), text(&at_most))
         }
-        Inferred::Nothing => "nothing".to_owned(),
+        InferredRegions::Nothing => "nothing".to_owned(),
     }
 }
 
@@ -53,7 +54,10 @@ fn runs_away_from_the_origin_are_shifted() {
     assert_eq!(offsets(&[-1, 1, 2, 4, 5]), "B1o + F2o + S(4,1)");
     assert_eq!(offsets(&[-2, -1, 0, 1]), "B2 + F1");
     assert_eq!(offsets(&(1000..9000).collect::<Vec<_>>()), "S(1000,7999)");
-    assert_eq!(offsets(&[REACH, -REACH]), format!("S({}) + S({})", -REACH, REACH));
+    assert_eq!(
+        offsets(&[MAX_ENCODED_MAGNITUDE, -MAX_ENCODED_MAGNITUDE]),
+        format!("S({}) + S({})", -MAX_ENCODED_MAGNITUDE, MAX_ENCODED_MAGNITUDE)
+    );
     // No index has such an offset.
     assert_eq!(offsets(&[i64::MIN, 0]), format!("P <= B{}", i64::MIN.unsigned_abs()));
 }
@@ -69,18 +73,24 @@ fn boxes_are_as_large_as_can_be() {
 
 #[test]
 fn directions_and_fixed_indices_stand_by_themselves() {
-    assert_eq!(inferred(&places(&[&[usual(0)], &[free(0)], &[along(2, 0)]])), "P + P>2 + P>");
-    assert_eq!(inferred(&places(&[&[usual(-1)], &[along(2, 1)], &[along(2, 0)]])), "B1o + F1>2");
-    assert_eq!(inferred(&places(&[&[usual(0)], &[Some(Fixed(1))], &[Some(Fixed(2))]])), "P + X(1) + X(2)");
-    assert_eq!(inferred(&places(&[&[usual(0)], &[Some(Fixed(1))], &[Some(SomeFixed)]])), "P + X?");
-    assert_eq!(inferred(&places(&[&[Some(Fixed(-3))], &[Some(Fixed(0))], &[Some(Fixed(1))]])), "X(-3) + X(0) + X(1)");
-    assert_eq!(inferred(&places(&[&[along(3, 3), along(1, 0)], &[along(3, 2), along(1, 0)]])), "S(2,1)>3P>1");
-    let reads = [[usual(0), Some(Fixed(1))], [usual(0), usual(0)], [Some(SomeFixed), usual(0)]];
-    assert_eq!(inferred(&places(&reads.each_ref().map(|read| read.as_slice()))), "PP + PX(1) + X?P");
-    let reads = [[usual(0), Some(Fixed(1))], [usual(1), Some(SomeFixed)], [usual(2), Some(SomeFixed)]];
-    assert_eq!(inferred(&places(&reads.each_ref().map(|read| read.as_slice()))), "F2X(1) + F2oX?");
-    let highest = Some(Offset(Direction::Along(HIGHEST_DIMENSION), -1));
-    assert_eq!(inferred(&places(&[&[highest]])), format!("B1o>{HIGHEST_DIMENSION}"));
+    assert_eq!(inferred(&reads_from_indices(&[&[usual(0)], &[free(0)], &[along(2, 0)]])), "P + P>2 + P>");
+    assert_eq!(inferred(&reads_from_indices(&[&[usual(-1)], &[along(2, 1)], &[along(2, 0)]])), "B1o + F1>2");
+    assert_eq!(inferred(&reads_from_indices(&[&[usual(0)], &[Some(Fixed(1))], &[Some(Fixed(2))]])), "P + X(1) + X(2)");
+    assert_eq!(inferred(&reads_from_indices(&[&[usual(0)], &[Some(Fixed(1))], &[Some(UnknownFixed)]])), "P + X?");
+    assert_eq!(
+        inferred(&reads_from_indices(&[&[Some(Fixed(-3))], &[Some(Fixed(0))], &[Some(Fixed(1))]])),
+        "X(-3) + X(0) + X(1)"
+    );
+    assert_eq!(
+        inferred(&reads_from_indices(&[&[along(3, 3), along(1, 0)], &[along(3, 2), along(1, 0)]])),
+        "S(2,1)>3P>1"
+    );
+    let reads = [[usual(0), Some(Fixed(1))], [usual(0), usual(0)], [Some(UnknownFixed), usual(0)]];
+    assert_eq!(inferred(&reads_from_indices(&reads.each_ref().map(|read| read.as_slice()))), "PP + PX(1) + X?P");
+    let reads = [[usual(0), Some(Fixed(1))], [usual(1), Some(UnknownFixed)], [usual(2), Some(UnknownFixed)]];
+    assert_eq!(inferred(&reads_from_indices(&reads.each_ref().map(|read| read.as_slice()))), "F2X(1) + F2oX?");
+    let highest = Some(Offset(Direction::Along(MAX_DIMENSION), -1));
+    assert_eq!(inferred(&reads_from_indices(&[&[highest]])), format!("B1o>{MAX_DIMENSION}"));
 }
 
 #[test]
@@ -91,25 +101,25 @@ fn a_set_that_needs_too_many_constants_gets_bounds() {
     assert_eq!(offsets(&symmetric_offsets), format!("C1 <= C{}", 29 * 29));
     let transposed_reads: Vec<_> = irregular.iter().map(|offset| [along(2, *offset)]).chain([[usual(-1)]]).collect();
     let transposed_reads: Vec<&[Option<DecodedIndex>]> = transposed_reads.iter().map(|read| read.as_slice()).collect();
-    assert_eq!(inferred(&places(&transposed_reads)), format!("B1o + F1>2 <= B1o + F{}>2", 29 * 29));
+    assert_eq!(inferred(&reads_from_indices(&transposed_reads)), format!("B1o + F1>2 <= B1o + F{}>2", 29 * 29));
     let fixed: Vec<_> = irregular.iter().map(|index| [Some(Fixed(*index))]).chain([[usual(-1)]]).collect();
     let fixed: Vec<&[Option<DecodedIndex>]> = fixed.iter().map(|read| read.as_slice()).collect();
-    assert_eq!(inferred(&places(&fixed)), "B1o <= B1o + X?");
-    assert_eq!(inferred(&places(&fixed[..24])).split(" + ").count(), 24);
+    assert_eq!(inferred(&reads_from_indices(&fixed)), "B1o <= B1o + X?");
+    assert_eq!(inferred(&reads_from_indices(&fixed[..24])).split(" + ").count(), 24);
 }
 
 #[test]
 fn shortest_writes_runs_as_one() {
     let shifted = |offset, depth| Interval::shifted(offset, depth).expect("valid");
     let union_of = |intervals: &[Interval]| {
-        Unf::new(1, intervals.iter().map(|interval| Scheme::new(vec![Component::Within(*interval)])))
+        UnionNormalForm::new(1, intervals.iter().map(|interval| Scheme::new(vec![Component::Within(*interval)])))
     };
     let union = union_of(&[shifted(4, 2), shifted(2, 0), shifted(3, 0), Interval::ORIGIN, shifted(-2, 0)]);
-    assert_eq!(shortest(&union).as_ref().map(text).as_deref(), Some("P + S(-2) + S(2,4)"));
+    assert_eq!(shortest_cover(&union).as_ref().map(text).as_deref(), Some("P + S(-2) + S(2,4)"));
     assert_eq!(shifted(1, 2), Interval::new(0, 3, false).expect("valid"));
     assert_eq!(shifted(-1, 0), Interval::new(-1, 0, false).expect("valid"));
-    assert_eq!(shifted(REACH - 1, i64::MAX).size(), 2);
-    assert_eq!(Interval::shifted(REACH + 1, 0), None);
+    assert_eq!(shifted(MAX_ENCODED_MAGNITUDE - 1, i64::MAX).size(), 2);
+    assert_eq!(Interval::shifted(MAX_ENCODED_MAGNITUDE + 1, 0), None);
     assert_eq!(Interval::shifted(0, 1), None);
 }
 
@@ -129,12 +139,13 @@ fn irregular_reads_take_bounded_time() {
             _ => usual(next(2 * reach + 1) - reach as i64),
         };
         let reads: Vec<Vec<_>> = (0..count).map(|_| (0..rank).map(|_| random_index()).collect()).collect();
-        let reads = places(&reads.iter().map(Vec::as_slice).collect::<Vec<_>>());
+        let reads = reads_from_indices(&reads.iter().map(Vec::as_slice).collect::<Vec<_>>());
         let start = Instant::now();
         let inferred = infer_regions(&reads, RegionLanguage::Extended);
         // This limit is for a debug build on a busy machine. The usual time is a tenth of it.
         assert!(start.elapsed() < Duration::from_secs(60), "{rank} {count} {reach}: {:?}", start.elapsed());
-        let (Inferred::Exact(upper_bound) | Inferred::Bounds { at_most: upper_bound, .. }) = &inferred else {
+        let (InferredRegions::Exact(upper_bound) | InferredRegions::Bounds { at_most: upper_bound, .. }) = &inferred
+        else {
             continue;
         };
         let point = |read: &SubscriptScheme| -> Vec<i64> {
@@ -143,33 +154,33 @@ fn irregular_reads_take_bounded_time() {
                 .map(|component| if let Component::Within(code) = component { *code } else { 99_999 })
                 .collect()
         };
-        assert!(reads.iter().all(|read| upper_bound.holds(&point(read))), "{rank} {count} {reach}");
+        assert!(reads.iter().all(|read| upper_bound.contains(&point(read))), "{rank} {count} {reach}");
     }
 }
 
 /// Generates an index for a read in these tests, or `None` for an unconstrained dimension.
-fn place() -> impl Strategy<Value = Option<DecodedIndex>> {
+fn read_index() -> impl Strategy<Value = Option<DecodedIndex>> {
     prop_oneof![
         1 => Just(None),
         12 => (-3i64..=3).prop_map(usual),
         4 => (-1i64..=2).prop_map(|offset| along(2, offset)),
         1 => Just(free(0)),
         3 => (1i64..=2).prop_map(|index| Some(Fixed(index))),
-        1 => Just(Some(SomeFixed)),
+        1 => Just(Some(UnknownFixed)),
     ]
 }
 
 fn reads(rank: usize, max_count: usize) -> impl Strategy<Value = Vec<SubscriptScheme>> {
-    prop::collection::vec(prop::collection::vec(place(), rank), 1..=max_count)
-        .prop_map(|reads| places(&reads.iter().map(Vec::as_slice).collect::<Vec<_>>()))
+    prop::collection::vec(prop::collection::vec(read_index(), rank), 1..=max_count)
+        .prop_map(|reads| reads_from_indices(&reads.iter().map(Vec::as_slice).collect::<Vec<_>>()))
 }
 
 /// Returns the encoded index vectors on which the tests compare sets. Two generated sets that differ must differ on one
 /// of these vectors.
 fn window(rank: usize) -> Vec<Vec<i64>> {
     let offsets = (-4..=4).map(usual).chain((-3..=3).map(|offset| along(2, offset))).chain((-1..=1).map(free));
-    let fixed = [Fixed(1), Fixed(2), DecodedIndex::named("wall"), SomeFixed].map(Some);
-    let codes: Vec<i64> = offsets.chain(fixed).filter_map(|index| index?.code()).collect();
+    let fixed = [Fixed(1), Fixed(2), DecodedIndex::named("wall"), UnknownFixed].map(Some);
+    let codes: Vec<i64> = offsets.chain(fixed).filter_map(|index| index?.encode()).collect();
     let mut points = vec![Vec::new()];
     for _ in 0..rank {
         points = points
@@ -180,8 +191,8 @@ fn window(rank: usize) -> Vec<Vec<i64>> {
     points
 }
 
-fn same<A: Extent, B: Extent>(left: &Unf<A>, right: &Unf<B>) -> bool {
-    window(left.rank()).iter().all(|point| left.holds(point) == right.holds(point))
+fn is_same_set<A: Extent, B: Extent>(left: &UnionNormalForm<A>, right: &UnionNormalForm<B>) -> bool {
+    window(left.rank()).iter().all(|point| left.contains(point) == right.contains(point))
 }
 
 /// Returns all intervals that these tests can produce and that one region constant denotes.
@@ -194,25 +205,26 @@ fn printable_intervals() -> Vec<Interval> {
         shifted.flat_map(|(offset, depth)| [Interval::shifted(offset, depth), Interval::shifted(-offset, depth)]);
     let offsets: Vec<Interval> = origin_intervals.chain(shifted).flatten().collect();
     let directions = [Direction::Usual, Direction::Along(2), Direction::Free];
-    let directed =
-        directions.iter().flat_map(|direction| offsets.iter().filter_map(|interval| interval.along(*direction)));
-    directed.chain([Fixed(1), Fixed(2), SomeFixed].map(Interval::from_index)).collect()
+    let directed = directions
+        .iter()
+        .flat_map(|direction| offsets.iter().filter_map(|interval| interval.with_direction(*direction)));
+    directed.chain([Fixed(1), Fixed(2), UnknownFixed].map(Interval::from_index)).collect()
 }
 
 fn interval() -> impl Strategy<Value = Interval> {
     prop::sample::select(printable_intervals())
 }
 
-fn specification(rank: usize, terms: usize) -> impl Strategy<Value = Unf<Interval>> {
-    let component = prop_oneof![1 => Just(Component::Every), 4 => interval().prop_map(Component::Within)];
+fn specification(rank: usize, terms: usize) -> impl Strategy<Value = UnionNormalForm<Interval>> {
+    let component = prop_oneof![1 => Just(Component::Unconstrained), 4 => interval().prop_map(Component::Within)];
     let product = prop::collection::vec(component, rank).prop_map(Scheme::new);
-    prop::collection::vec(product, 1..=terms).prop_map(move |terms| Unf::new(rank, terms))
+    prop::collection::vec(product, 1..=terms).prop_map(move |terms| UnionNormalForm::new(rank, terms))
 }
 
 /// Returns the maximal products of printable intervals inside a set.
-fn products_inside(union: &Unf<Interval>) -> Vec<IntervalScheme> {
+fn products_inside(union: &UnionNormalForm<Interval>) -> Vec<IntervalScheme> {
     let components: Vec<_> =
-        printable_intervals().into_iter().map(Component::Within).chain([Component::Every]).collect();
+        printable_intervals().into_iter().map(Component::Within).chain([Component::Unconstrained]).collect();
     let mut products = vec![Vec::new()];
     for _ in 0..union.rank() {
         products = products
@@ -220,10 +232,10 @@ fn products_inside(union: &Unf<Interval>) -> Vec<IntervalScheme> {
             .flat_map(|start: &Vec<_>| components.iter().map(move |last| [start.as_slice(), &[*last]].concat()))
             .collect();
     }
-    let outside_points: Vec<_> = window(union.rank()).into_iter().filter(|point| !union.holds(point)).collect();
-    let is_inside = |product: &IntervalScheme| !outside_points.iter().any(|point| product.holds(point));
+    let outside_points: Vec<_> = window(union.rank()).into_iter().filter(|point| !union.contains(point)).collect();
+    let is_inside = |product: &IntervalScheme| !outside_points.iter().any(|point| product.contains(point));
     let contained_products = products.into_iter().map(Scheme::new).filter(is_inside);
-    Unf::new(union.rank(), contained_products).drop_subsumed().schemes().to_vec()
+    UnionNormalForm::new(union.rank(), contained_products).drop_subsumed().schemes().to_vec()
 }
 
 /// Returns the fewest region constants with which `count` of the given products cover all `points`, or `None` if there
@@ -232,10 +244,10 @@ fn fewest_constants(points: &[Vec<i64>], products: &[IntervalScheme], count: usi
     let Some(first) = points.first() else { return Some(0) };
     let next = count.checked_sub(1)?;
     let constants_with = |product: &IntervalScheme| {
-        let rest: Vec<_> = points.iter().filter(|point| !product.holds(point)).cloned().collect();
-        Some(fewest_constants(&rest, products, next)? + product.constants())
+        let rest: Vec<_> = points.iter().filter(|point| !product.contains(point)).cloned().collect();
+        Some(fewest_constants(&rest, products, next)? + product.constant_count())
     };
-    products.iter().filter(|product| product.holds(first)).filter_map(constants_with).min()
+    products.iter().filter(|product| product.contains(first)).filter_map(constants_with).min()
 }
 
 proptest! {
@@ -245,21 +257,21 @@ proptest! {
     #[test]
     fn inference_is_exact_and_minimal(reads in prop_oneof![reads(1, 7), reads(2, 5)]) {
         let rank = reads[0].rank();
-        let code = Unf::new(rank, reads.clone());
+        let code = UnionNormalForm::new(rank, reads.clone());
         match infer_regions(&reads, RegionLanguage::Extended) {
-            Inferred::Exact(regions) => {
-                prop_assert!(same(&regions, &code), "{}", text(&regions));
+            InferredRegions::Exact(regions) => {
+                prop_assert!(is_same_set(&regions, &code), "{}", text(&regions));
                 let is_same_set = regions.to_index().is_same_set(&code.to_index(), &mut Budget::new(1_000_000));
                 prop_assert!(is_same_set.expect("small"));
                 let products = products_inside(&regions);
-                let points: Vec<_> = window(rank).into_iter().filter(|point| regions.holds(point)).collect();
+                let points: Vec<_> = window(rank).into_iter().filter(|point| regions.contains(point)).collect();
                 let count = regions.schemes().len();
-                let constants = regions.schemes().iter().map(IntervalScheme::constants).sum();
+                let constants = regions.schemes().iter().map(IntervalScheme::constant_count).sum();
                 let fewest = |count| fewest_constants(&points, &products, count);
                 prop_assert_eq!(fewest(count - 1), None, "{} is too long", text(&regions));
                 prop_assert_eq!(fewest(count), Some(constants), "{}", text(&regions));
             }
-            Inferred::Nothing => prop_assert!(reads.iter().any(Scheme::is_every)),
+            InferredRegions::Nothing => prop_assert!(reads.iter().any(Scheme::is_unconstrained)),
             result => prop_assert!(false, "{:?}", result),
         }
     }
@@ -272,7 +284,7 @@ proptest! {
     fn regions_that_the_paper_can_express_use_its_constants(reads in (1usize..=3).prop_flat_map(|rank| super::laws::reads(rank, 9))) {
         let paper = infer_regions(&reads, RegionLanguage::Paper);
         let extended = infer_regions(&reads, RegionLanguage::Extended);
-        let has_bounds = matches!(paper, Inferred::Bounds { .. });
+        let has_bounds = matches!(paper, InferredRegions::Bounds { .. });
         prop_assert!(has_bounds || paper == extended);
     }
 
@@ -286,31 +298,31 @@ proptest! {
     }
 
     #[test]
-    fn bounds_of_many_reads_hold(reads in prop::collection::vec((-9i64..=9, place()), 20..40)) {
+    fn bounds_of_many_reads_hold(reads in prop::collection::vec((-9i64..=9, read_index()), 20..40)) {
         let reads = reads.into_iter().map(|(offset, index)| [usual(offset), index]).collect::<Vec<_>>();
-        let reads = places(&reads.iter().map(|read| read.as_slice()).collect::<Vec<_>>());
-        let code = Unf::new(2, reads.clone()).to_index();
+        let reads = reads_from_indices(&reads.iter().map(|read| read.as_slice()).collect::<Vec<_>>());
+        let code = UnionNormalForm::new(2, reads.clone()).to_index();
         let mut budget = Budget::new(10_000_000);
         match infer_regions(&reads, RegionLanguage::Extended) {
-            Inferred::Exact(regions) => {
+            InferredRegions::Exact(regions) => {
                 prop_assert!(regions.to_index().is_same_set(&code, &mut budget).expect("small"));
             }
-            Inferred::Bounds { at_least, at_most } => {
-                let at_least = at_least.unwrap_or(Unf::empty(2)).to_index();
-                prop_assert_eq!(at_least.uncovered(&code, &mut budget).expect("small"), None);
-                prop_assert_eq!(code.uncovered(&at_most.to_index(), &mut budget).expect("small"), None);
+            InferredRegions::Bounds { at_least, at_most } => {
+                let at_least = at_least.unwrap_or(UnionNormalForm::empty(2)).to_index();
+                prop_assert_eq!(at_least.find_uncovered(&code, &mut budget).expect("small"), None);
+                prop_assert_eq!(code.find_uncovered(&at_most.to_index(), &mut budget).expect("small"), None);
             }
-            Inferred::Nothing => prop_assert!(false),
+            InferredRegions::Nothing => prop_assert!(false),
         }
     }
 
     #[test]
     fn shortest_keeps_the_set(union in prop_oneof![specification(1, 5), specification(2, 4)]) {
-        match shortest(&union) {
+        match shortest_cover(&union) {
             Some(best) => {
-                prop_assert!(same(&best, &union));
+                prop_assert!(is_same_set(&best, &union));
                 prop_assert!(best.schemes().len() <= union.schemes().len());
-                prop_assert_eq!(shortest(&best), Some(best));
+                prop_assert_eq!(shortest_cover(&best), Some(best));
             }
             None => prop_assert!(false, "{}", text(&union)),
         }
@@ -318,12 +330,12 @@ proptest! {
 
     #[test]
     fn normal_forms_keep_the_set(union in prop_oneof![specification(1, 5), specification(2, 4)]) {
-        prop_assert!(same(&union, &union.to_index()));
-        prop_assert!(same(&union, &union.clone().drop_subsumed()));
-        prop_assert!(same(&union, &join(union.clone())));
-        prop_assert!(same(&union, &coalesce(union.to_index())));
-        let parts = Unf::new(union.rank(), join(union.clone()).schemes().iter().flat_map(split));
-        prop_assert!(same(&union, &parts));
+        prop_assert!(is_same_set(&union, &union.to_index()));
+        prop_assert!(is_same_set(&union, &union.clone().drop_subsumed()));
+        prop_assert!(is_same_set(&union, &join(union.clone())));
+        prop_assert!(is_same_set(&union, &coalesce(union.to_index())));
+        let parts = UnionNormalForm::new(union.rank(), join(union.clone()).schemes().iter().flat_map(split));
+        prop_assert!(is_same_set(&union, &parts));
         prop_assert!(super::laws::all_printable(&parts));
     }
 
@@ -338,7 +350,7 @@ proptest! {
             prop_assert_eq!(right.hull(&left), Some(hull));
         }
         for point in window(1) {
-            prop_assert_eq!(left.holds(point[0]), a.contains(point[0]));
+            prop_assert_eq!(left.contains_value(point[0]), a.contains(point[0]));
         }
     }
 }

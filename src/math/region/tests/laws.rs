@@ -2,8 +2,8 @@
 
 use super::{read, text};
 use crate::region::{
-    Budget, Component, Inferred, Interval, IntervalScheme, RegionLanguage, Scheme, SubscriptScheme, Unf, coalesce,
-    elongate, infer_regions, join, shortest, split,
+    Budget, Component, InferredRegions, Interval, IntervalScheme, RegionLanguage, Scheme, SubscriptScheme,
+    UnionNormalForm, coalesce, elongate, infer_regions, join, shortest_cover, split,
 };
 use proptest::prelude::*;
 
@@ -30,12 +30,13 @@ fn printable_interval() -> impl Strategy<Value = Interval> {
 }
 
 fn product(rank: usize) -> impl Strategy<Value = IntervalScheme> {
-    let component = prop_oneof![1 => Just(Component::Every), 3 => printable_interval().prop_map(Component::Within)];
+    let component =
+        prop_oneof![1 => Just(Component::Unconstrained), 3 => printable_interval().prop_map(Component::Within)];
     prop::collection::vec(component, rank).prop_map(Scheme::new)
 }
 
-pub(crate) fn specification(rank: usize, terms: usize) -> impl Strategy<Value = Unf<Interval>> {
-    prop::collection::vec(product(rank), 1..=terms).prop_map(move |terms| Unf::new(rank, terms))
+pub(crate) fn specification(rank: usize, terms: usize) -> impl Strategy<Value = UnionNormalForm<Interval>> {
+    prop::collection::vec(product(rank), 1..=terms).prop_map(move |terms| UnionNormalForm::new(rank, terms))
 }
 
 pub(crate) fn reads(rank: usize, max_count: usize) -> impl Strategy<Value = Vec<SubscriptScheme>> {
@@ -46,15 +47,15 @@ pub(crate) fn reads(rank: usize, max_count: usize) -> impl Strategy<Value = Vec<
 
 /// Returns the reads of code that implements a region exactly: an absolute index in each unconstrained dimension, and
 /// every offset in the other dimensions.
-fn reads_of(union: &Unf<Interval>) -> Vec<SubscriptScheme> {
+fn reads_of(union: &UnionNormalForm<Interval>) -> Vec<SubscriptScheme> {
     let mut reads = Vec::new();
     for scheme in union.schemes() {
-        for point in window(scheme.rank(), 3).iter().filter(|point| scheme.holds(point)) {
+        for point in window(scheme.rank(), 3).iter().filter(|point| scheme.contains(point)) {
             let offsets: Vec<_> = scheme
                 .components
                 .iter()
                 .zip(point)
-                .map(|(component, offset)| (!component.is_every()).then_some(*offset))
+                .map(|(component, offset)| (!component.is_unconstrained()).then_some(*offset))
                 .collect();
             reads.push(read(&offsets));
         }
@@ -62,18 +63,24 @@ fn reads_of(union: &Unf<Interval>) -> Vec<SubscriptScheme> {
     reads
 }
 
-fn same<A: crate::region::Extent, B: crate::region::Extent>(left: &Unf<A>, right: &Unf<B>) -> bool {
-    window(left.rank(), 3).iter().all(|point| left.holds(point) == right.holds(point))
+fn is_same_set<A: crate::region::Extent, B: crate::region::Extent>(
+    left: &UnionNormalForm<A>,
+    right: &UnionNormalForm<B>,
+) -> bool {
+    window(left.rank(), 3).iter().all(|point| left.contains(point) == right.contains(point))
 }
 
-fn inside<A: crate::region::Extent, B: crate::region::Extent>(left: &Unf<A>, right: &Unf<B>) -> bool {
-    window(left.rank(), 3).iter().all(|point| !left.holds(point) || right.holds(point))
+fn is_subset<A: crate::region::Extent, B: crate::region::Extent>(
+    left: &UnionNormalForm<A>,
+    right: &UnionNormalForm<B>,
+) -> bool {
+    window(left.rank(), 3).iter().all(|point| !left.contains(point) || right.contains(point))
 }
 
-pub(crate) fn all_printable(union: &Unf<Interval>) -> bool {
+pub(crate) fn all_printable(union: &UnionNormalForm<Interval>) -> bool {
     let printable = |component: &Component<Interval>| match component {
         Component::Within(interval) => interval.is_printable(),
-        Component::Every => true,
+        Component::Unconstrained => true,
     };
     union.schemes().iter().all(|scheme| scheme.components.iter().all(printable))
 }
@@ -84,7 +91,7 @@ fn products_inside(rank: usize, contains: impl Fn(&[i64]) -> bool) -> Vec<Interv
     let bounds = (0..=2i64).flat_map(|depth| [(-depth, 0), (0, depth), (-depth, depth)]);
     let intervals =
         bounds.flat_map(|(lower, upper)| [true, false].map(|zero| Interval::new(lower, upper, zero))).flatten();
-    let components: Vec<_> = intervals.map(Component::Within).chain([Component::Every]).collect();
+    let components: Vec<_> = intervals.map(Component::Within).chain([Component::Unconstrained]).collect();
     let mut products = vec![Vec::new()];
     for _ in 0..rank {
         products = products
@@ -93,7 +100,7 @@ fn products_inside(rank: usize, contains: impl Fn(&[i64]) -> bool) -> Vec<Interv
             .collect();
     }
     let points = window(rank, 3);
-    let lies_inside = |product: &IntervalScheme| points.iter().all(|point| !product.holds(point) || contains(point));
+    let lies_inside = |product: &IntervalScheme| points.iter().all(|point| !product.contains(point) || contains(point));
     let mut contained_products: Vec<_> = products.into_iter().map(Scheme::new).filter(lies_inside).collect();
     contained_products.sort();
     contained_products.dedup();
@@ -101,16 +108,16 @@ fn products_inside(rank: usize, contains: impl Fn(&[i64]) -> bool) -> Vec<Interv
 }
 
 /// Whether `count` products can cover the points, found by trying every candidate for the first uncovered point.
-fn coverable(points: &[Vec<i64>], products: &[IntervalScheme], count: usize) -> bool {
+fn is_coverable(points: &[Vec<i64>], products: &[IntervalScheme], count: usize) -> bool {
     let Some(first) = points.first() else { return true };
     count > 0
-        && products.iter().filter(|product| product.holds(first)).any(|product| {
-            let rest: Vec<_> = points.iter().filter(|point| !product.holds(point)).cloned().collect();
-            coverable(&rest, products, count - 1)
+        && products.iter().filter(|product| product.contains(first)).any(|product| {
+            let rest: Vec<_> = points.iter().filter(|point| !product.contains(point)).cloned().collect();
+            is_coverable(&rest, products, count - 1)
         })
 }
 
-fn spec_of_any_rank() -> impl Strategy<Value = Unf<Interval>> {
+fn spec_of_any_rank() -> impl Strategy<Value = UnionNormalForm<Interval>> {
     prop_oneof![specification(1, 4), specification(2, 4), specification(3, 4), specification(4, 3)]
 }
 
@@ -133,69 +140,69 @@ proptest! {
             (a.union(&a.intersection(&b)), a.clone()),
         ] {
             prop_assert!(left.to_index().is_same_set(&right.to_index(), &mut Budget::new(1_000_000)).expect("small"));
-            prop_assert!(same(&left, &right));
+            prop_assert!(is_same_set(&left, &right));
         }
         for point in window(a.rank(), 3) {
-            prop_assert_eq!(a.union(&b).holds(&point), a.holds(&point) || b.holds(&point));
-            prop_assert_eq!(a.intersection(&b).holds(&point), a.holds(&point) && b.holds(&point));
+            prop_assert_eq!(a.union(&b).contains(&point), a.contains(&point) || b.contains(&point));
+            prop_assert_eq!(a.intersection(&b).contains(&point), a.contains(&point) && b.contains(&point));
         }
     }
 
     #[test]
     fn difference_is_exact((a, b) in (1usize..=3).prop_flat_map(|rank| (specification(rank, 4), reads(rank, 8)))) {
-        let (left, right) = (a.to_index(), Unf::new(a.rank(), b).to_index());
+        let (left, right) = (a.to_index(), UnionNormalForm::new(a.rank(), b).to_index());
         for (minuend, two) in [(&left, &right), (&right, &left), (&left, &left)] {
             let rest = minuend.difference(two, &mut Budget::new(1_000_000)).expect("small");
             for point in window(a.rank(), 3) {
-                prop_assert_eq!(rest.holds(&point), minuend.holds(&point) && !two.holds(&point));
-                prop_assert!(rest.schemes().iter().filter(|part| part.holds(&point)).count() <= minuend.schemes().len());
+                prop_assert_eq!(rest.contains(&point), minuend.contains(&point) && !two.contains(&point));
+                prop_assert!(rest.schemes().iter().filter(|part| part.contains(&point)).count() <= minuend.schemes().len());
             }
-            let uncovered = minuend.uncovered(two, &mut Budget::new(1_000_000)).expect("small");
+            let uncovered = minuend.find_uncovered(two, &mut Budget::new(1_000_000)).expect("small");
             prop_assert_eq!(uncovered.is_none(), rest.is_empty());
-            prop_assert_eq!(uncovered.is_none(), inside(minuend, two));
+            prop_assert_eq!(uncovered.is_none(), is_subset(minuend, two));
         }
     }
 
     #[test]
     fn normal_forms_keep_the_set(union in spec_of_any_rank()) {
-        prop_assert!(same(&union, &union.to_index()));
-        prop_assert!(same(&union, &union.clone().drop_subsumed()));
-        prop_assert!(same(&union, &join(union.clone())));
-        prop_assert!(same(&union, &coalesce(union.to_index())));
-        let parts = Unf::new(union.rank(), join(union.clone()).schemes().iter().flat_map(split));
-        prop_assert!(same(&union, &parts) && all_printable(&parts));
+        prop_assert!(is_same_set(&union, &union.to_index()));
+        prop_assert!(is_same_set(&union, &union.clone().drop_subsumed()));
+        prop_assert!(is_same_set(&union, &join(union.clone())));
+        prop_assert!(is_same_set(&union, &coalesce(union.to_index())));
+        let parts = UnionNormalForm::new(union.rank(), join(union.clone()).schemes().iter().flat_map(split));
+        prop_assert!(is_same_set(&union, &parts) && all_printable(&parts));
         prop_assert!(coalesce(union.to_index()).schemes().len() <= union.schemes().len());
     }
 
     #[test]
     fn subsumption_is_inclusion((a, b) in (1usize..=3).prop_flat_map(|rank| (product(rank), product(rank)))) {
-        let (left, right) = (Unf::new(a.rank(), [a.clone()]), Unf::new(a.rank(), [b.clone()]));
-        prop_assert_eq!(a.is_subset(&b), inside(&left, &right));
+        let (left, right) = (UnionNormalForm::new(a.rank(), [a.clone()]), UnionNormalForm::new(a.rank(), [b.clone()]));
+        prop_assert_eq!(a.is_subset(&b), is_subset(&left, &right));
         prop_assert_eq!(a.is_subset(&b), a.to_index().is_subset(&b.to_index()));
         prop_assert_eq!(a.intersection(&b), b.intersection(&a));
-        prop_assert_eq!(a.meets(&b), a.intersection(&b).is_some());
+        prop_assert_eq!(a.overlaps(&b), a.intersection(&b).is_some());
         prop_assert_eq!(a.is_subset(&b), a.intersection(&b).as_ref() == Some(&a));
     }
 
     #[test]
     fn elongation_is_the_least_product_around(read in reads(2, 1), other_product in product(2)) {
         let point = read[0].map(|offset| *offset);
-        let read_set = Unf::new(2, [point]);
+        let read_set = UnionNormalForm::new(2, [point]);
         let product = elongate(&read[0]);
-        prop_assert!(inside(&read_set, &Unf::new(2, [product.clone()])));
-        prop_assert!(!inside(&read_set, &Unf::new(2, [other_product.clone()])) || product.is_subset(&other_product));
+        prop_assert!(is_subset(&read_set, &UnionNormalForm::new(2, [product.clone()])));
+        prop_assert!(!is_subset(&read_set, &UnionNormalForm::new(2, [other_product.clone()])) || product.is_subset(&other_product));
     }
 
     #[test]
     fn inference_gives_back_every_specification(union in spec_of_any_rank()) {
         let reads = reads_of(&union);
         match infer_regions(&reads, RegionLanguage::Paper) {
-            Inferred::Exact(regions) => {
-                prop_assert!(same(&regions, &union));
+            InferredRegions::Exact(regions) => {
+                prop_assert!(is_same_set(&regions, &union));
                 prop_assert!(regions.schemes().len() <= union.schemes().len());
-                prop_assert_eq!(shortest(&union), Some(regions));
+                prop_assert_eq!(shortest_cover(&union), Some(regions));
             }
-            Inferred::Nothing => prop_assert!(union.schemes().iter().any(Scheme::is_every)),
+            InferredRegions::Nothing => prop_assert!(union.schemes().iter().any(Scheme::is_unconstrained)),
             result => prop_assert!(false, "{:?} for {}", result, text(&union)),
         }
     }
@@ -203,32 +210,32 @@ proptest! {
     #[test]
     fn inference_is_sound_tight_and_minimal(reads in prop_oneof![reads(1, 6), reads(2, 9)]) {
         let rank = reads[0].rank();
-        let code = Unf::new(rank, reads.clone());
+        let code = UnionNormalForm::new(rank, reads.clone());
         let parts = match infer_regions(&reads, RegionLanguage::Paper) {
-            Inferred::Exact(regions) => {
-                prop_assert!(same(&regions, &code));
+            InferredRegions::Exact(regions) => {
+                prop_assert!(is_same_set(&regions, &code));
                 vec![regions]
             }
-            Inferred::Bounds { at_least, at_most } => {
-                let below = at_least.unwrap_or(Unf::empty(rank));
-                prop_assert!(inside(&below, &code) && inside(&code, &at_most) && !same(&below, &at_most));
+            InferredRegions::Bounds { at_least, at_most } => {
+                let below = at_least.unwrap_or(UnionNormalForm::empty(rank));
+                prop_assert!(is_subset(&below, &code) && is_subset(&code, &at_most) && !is_same_set(&below, &at_most));
                 // The bounds are tight. The lower bound contains every printable product inside the code, and the upper
                 // bound is the union of the elongated reads.
-                prop_assert!(products_inside(rank, |point| code.holds(point)).iter().all(|product| inside(&Unf::new(rank, [product.clone()]), &below)));
-                prop_assert!(same(&at_most, &Unf::new(rank, reads.iter().map(elongate))));
+                prop_assert!(products_inside(rank, |point| code.contains(point)).iter().all(|product| is_subset(&UnionNormalForm::new(rank, [product.clone()]), &below)));
+                prop_assert!(is_same_set(&at_most, &UnionNormalForm::new(rank, reads.iter().map(elongate))));
                 vec![below, at_most]
             }
-            Inferred::Nothing => {
-                prop_assert!(reads.iter().any(Scheme::is_every));
+            InferredRegions::Nothing => {
+                prop_assert!(reads.iter().any(Scheme::is_unconstrained));
                 vec![]
             }
         };
         for regions in parts {
             prop_assert!(all_printable(&regions));
-            let products = products_inside(rank, |point| regions.holds(point));
-            let points: Vec<_> = window(rank, 3).into_iter().filter(|point| regions.holds(point)).collect();
+            let products = products_inside(rank, |point| regions.contains(point));
+            let points: Vec<_> = window(rank, 3).into_iter().filter(|point| regions.contains(point)).collect();
             let count = regions.schemes().len();
-            prop_assert!(count == 0 || !coverable(&points, &products, count - 1), "{} is too long", text(&regions));
+            prop_assert!(count == 0 || !is_coverable(&points, &products, count - 1), "{} is too long", text(&regions));
         }
     }
 

@@ -46,7 +46,7 @@ impl<'t> DesignatedCalls<'t> {
 /// Returns the name of a procedure with the names of its module and its hosts, as in `grid::refine`.
 pub(crate) fn qualified_name(procedures: &FileProcedures<'_>, location: ProcedureLocation<'_>) -> String {
     match location {
-        ProcedureLocation::Here(unit) => procedures.tree.unit_path(unit),
+        ProcedureLocation::ThisFile(unit) => procedures.tree.unit_path(unit),
         ProcedureLocation::OtherFile { module: Some(module), name, .. } => format!("{module}::{name}"),
         ProcedureLocation::OtherFile { module: None, name, .. } => name.to_owned(),
     }

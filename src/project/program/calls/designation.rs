@@ -5,8 +5,8 @@ use std::rc::Rc;
 
 use camfort_semantics::flow::is_statement_function;
 use camfort_semantics::names::{
-    ExpressionContext, OperatorName, PartClass, PassedObject, ProcedureInterface, ScopeId, Specific, SpecificBinding,
-    SpecificProcedure, Specifics, SymbolId, SymbolKind, SymbolType,
+    ExpressionContext, OperatorName, PartClass, PassedObject, ProcedureInterface, ScopeId, SpecificBinding,
+    SpecificName, SpecificProcedure, Specifics, SymbolId, SymbolKind, SymbolType,
 };
 use camfort_semantics::procedures::{FileProcedures, ProcedureLocation};
 use camfort_source::Span;
@@ -37,18 +37,18 @@ pub(super) type DesignatedSite<'t> = (CallSite<'t>, Vec<Designation<'t>>);
 /// A specific procedure of a generic interface, or a specific binding with the bindings that override it.
 struct Overload<'t> {
     /// The dummy argument that receives the object of the call.
-    passed: &'t PassedObject<String>,
+    passed_object: &'t PassedObject<String>,
     procedures: Vec<Option<SpecificProcedure<'t>>>,
 }
 
 impl<'t> Overload<'t> {
-    fn of_procedure(procedure: &SpecificProcedure<'t>) -> Self {
-        static NO_OBJECT: PassedObject<String> = PassedObject::Nowhere;
-        Overload { passed: &NO_OBJECT, procedures: vec![Some(*procedure)] }
+    fn from_procedure(procedure: &SpecificProcedure<'t>) -> Self {
+        static NO_OBJECT: PassedObject<String> = PassedObject::NoPass;
+        Overload { passed_object: &NO_OBJECT, procedures: vec![Some(*procedure)] }
     }
 
-    fn of_binding(SpecificBinding { passed: passed_object, procedures }: SpecificBinding<'t>) -> Self {
-        Overload { passed: passed_object, procedures }
+    fn from_binding(SpecificBinding { passed_object, procedures }: SpecificBinding<'t>) -> Self {
+        Overload { passed_object, procedures }
     }
 
     /// Returns the overload's interface. Overriding bindings differ only in the type of the passed object, so the
@@ -76,16 +76,18 @@ impl<'f, 't> SiteFinder<'f, 't> {
         let (context, kind) = (ExpressionContext { tree, resolved, statement }, &tree.statements[statement].kind);
         let mut sites = Vec::new();
         walk_references(&tree.names, kind, &mut |reference, access| {
-            sites.extend(self.reference(context, reference, access == Access::Called));
+            sites.extend(self.reference_site(context, reference, access == Access::Called));
         });
-        walk_expressions(&tree.names, kind, &mut |expression| self.operations(context, expression, &mut sites));
-        if let StatementKind::Assignment { target, value } = kind.executed() {
-            sites.extend(self.assignment(context, target, value));
+        walk_expressions(&tree.names, kind, &mut |expression| {
+            self.add_operation_sites(context, expression, &mut sites)
+        });
+        if let StatementKind::Assignment { target, value } = kind.executed_statement() {
+            sites.extend(self.assignment_site(context, target, value));
         }
         sites
     }
 
-    fn reference(
+    fn reference_site(
         &mut self,
         context: ExpressionContext<'t>,
         reference: &'t Reference,
@@ -111,15 +113,20 @@ impl<'f, 't> SiteFinder<'f, 't> {
         let site = new_site(statement, CallForm::Direct, name, last.name.span, arguments.collect());
         let site = CallSite { reference: Some(reference), symbol, is_function: !is_called, ..site };
         Some(match symbol {
-            _ if !object.is_empty() => self.bound(context, site, object),
-            Some(symbol) if is_called || !is_undeclared => self.named(context, site, symbol),
+            _ if !object.is_empty() => self.resolve_bound_call(context, site, object),
+            Some(symbol) if is_called || !is_undeclared => self.resolve_named_call(context, site, symbol),
             Some(_) => (CallSite { form: CallForm::Undeclared, ..site }, Vec::new()),
             None => (site, Vec::new()),
         })
     }
 
     /// Finds the procedures that a call of a plain name, such as `call f(x)`, may invoke.
-    fn named(&mut self, context: ExpressionContext<'t>, site: CallSite<'t>, id: SymbolId) -> DesignatedSite<'t> {
+    fn resolve_named_call(
+        &mut self,
+        context: ExpressionContext<'t>,
+        site: CallSite<'t>,
+        id: SymbolId,
+    ) -> DesignatedSite<'t> {
         let symbol = context.resolved.symbol(id);
         if matches!(symbol.kind, SymbolKind::Intrinsic) {
             return (CallSite { resolution: CallResolution::Intrinsic, ..site }, Vec::new());
@@ -127,9 +134,9 @@ impl<'f, 't> SiteFinder<'f, 't> {
         if matches!(symbol.kind, SymbolKind::Generic { .. }) {
             let specifics = self.specifics(context, site.name);
             let extends_intrinsic = intrinsics::function(site.name).or(intrinsics::subroutine(site.name)).is_some();
-            let overloads = specifics.procedures.iter().map(Overload::of_procedure).collect();
+            let overloads = specifics.procedures.iter().map(Overload::from_procedure).collect();
             let site = CallSite { form: CallForm::Generic, ..site };
-            return self.select(context, site, overloads, None, specifics.is_complete && !extends_intrinsic);
+            return self.select_overloads(context, site, overloads, None, specifics.is_complete && !extends_intrinsic);
         }
         let designation = designate(self.procedures, id);
         let form = if matches!(designation, Designation::Variable(_)) { CallForm::Indirect } else { CallForm::Direct };
@@ -137,29 +144,39 @@ impl<'f, 't> SiteFinder<'f, 't> {
     }
 
     /// Finds the procedures that a call through an object, such as `call a%f(x)`, may invoke.
-    fn bound(&self, context: ExpressionContext<'t>, site: CallSite<'t>, object: &[Part]) -> DesignatedSite<'t> {
+    fn resolve_bound_call(
+        &self,
+        context: ExpressionContext<'t>,
+        site: CallSite<'t>,
+        object: &[Part],
+    ) -> DesignatedSite<'t> {
         let mut site = CallSite { form: CallForm::Bound, ..site };
         let object = Reference { parts: object.iter().cloned().collect() };
         let bindings = context.declared_type(&object).map(|type_| context.resolved.specific_bindings(type_, site.name));
-        let overloads: Vec<_> = bindings.into_iter().flatten().map(Overload::of_binding).collect();
+        let overloads: Vec<_> = bindings.into_iter().flatten().map(Overload::from_binding).collect();
         let object = designator(object);
         if overloads.is_empty() {
             site.arguments.extend(passed_object(&object, &PassedObject::First));
             return (site, Vec::new());
         }
-        self.select(context, site, overloads, Some(&object), true)
+        self.select_overloads(context, site, overloads, Some(&object), true)
     }
 
     /// Adds a call site for each user-defined operator at the top level of an expression. The operands are not
     /// searched.
-    fn operations(
+    fn add_operation_sites(
         &mut self,
         context: ExpressionContext<'t>,
         expression: &'t Expression,
         sites: &mut Vec<DesignatedSite<'t>>,
     ) {
         if let ExpressionKind::Unary(operator, operand) = &expression.kind {
-            sites.extend(self.operation(context, OperatorName::unary(*operator), &[Some(operand)], expression.span));
+            sites.extend(self.operation_site(
+                context,
+                OperatorName::unary(*operator),
+                &[Some(operand)],
+                expression.span,
+            ));
         }
         let ExpressionKind::Binary(operations) = &expression.kind else { return };
         // A chain of powers associates to the right, so the operands of each power are not adjacent in it.
@@ -169,13 +186,18 @@ impl<'f, 't> SiteFinder<'f, 't> {
         let mut left = Some(&operations.first);
         for (operator, right) in &operations.rest {
             let span = Span { end: right.span.end.max(expression.span.start), ..expression.span };
-            sites.extend(self.operation(context, OperatorName::binary(*operator), &[left.take(), Some(right)], span));
+            sites.extend(self.operation_site(
+                context,
+                OperatorName::binary(*operator),
+                &[left.take(), Some(right)],
+                span,
+            ));
         }
     }
 
     /// Finds the procedures that one defined operation may invoke. An operand is `None` if it is the result of the
     /// preceding operation.
-    fn operation(
+    fn operation_site(
         &mut self,
         context: ExpressionContext<'t>,
         operator: OperatorName,
@@ -192,15 +214,17 @@ impl<'f, 't> SiteFinder<'f, 't> {
         };
         match operator {
             OperatorName::Intrinsic(_) if structures == [None, None] => None,
-            OperatorName::Intrinsic(spellings) => self.operator(context, site(spellings[0]), spellings, &structures),
+            OperatorName::Intrinsic(spellings) => {
+                self.resolve_operator(context, site(spellings[0]), spellings, &structures)
+            }
             OperatorName::Defined(name) => {
                 let name = context.tree.names.text(name);
-                self.operator(context, site(name), &[&format!(".{name}.")], &structures)
+                self.resolve_operator(context, site(name), &[&format!(".{name}.")], &structures)
             }
         }
     }
 
-    fn assignment(
+    fn assignment_site(
         &mut self,
         context: ExpressionContext<'t>,
         target: &Reference,
@@ -214,7 +238,7 @@ impl<'f, 't> SiteFinder<'f, 't> {
         let target = designator(target.clone());
         let span = Span { end: value.span.end.max(target.span.end), ..target.span };
         let arguments = vec![operand_argument(Some(Cow::Owned(target))), operand_argument(Some(Cow::Borrowed(value)))];
-        self.operator(
+        self.resolve_operator(
             context,
             new_site(context.statement, CallForm::Assignment, "=", span, arguments),
             &["="],
@@ -224,7 +248,7 @@ impl<'f, 't> SiteFinder<'f, 't> {
 
     /// Finds the procedures that may define an operation or an assignment. Returns `None` if no procedure of the
     /// project can. `structures` has the derived type of each operand.
-    fn operator(
+    fn resolve_operator(
         &mut self,
         context: ExpressionContext<'t>,
         site: CallSite<'t>,
@@ -240,11 +264,11 @@ impl<'f, 't> SiteFinder<'f, 't> {
         for &name in spellings {
             let specifics = self.specifics(context, name);
             is_closed &= specifics.is_complete;
-            overloads.extend(specifics.procedures.iter().map(Overload::of_procedure));
+            overloads.extend(specifics.procedures.iter().map(Overload::from_procedure));
             for (position, type_) in structures.iter().enumerate() {
                 let bindings = type_.iter().flat_map(|type_| context.resolved.specific_bindings(*type_, name));
                 overloads
-                    .extend(bindings.map(Overload::of_binding).filter(|overload| passes_operand(overload, position)));
+                    .extend(bindings.map(Overload::from_binding).filter(|overload| passes_operand(overload, position)));
             }
         }
         overloads.retain(|overload| {
@@ -252,12 +276,12 @@ impl<'f, 't> SiteFinder<'f, 't> {
                 .interface()
                 .is_none_or(|interface| overload::fit(context, &site.arguments, interface) != ArgumentFit::No)
         });
-        (!overloads.is_empty()).then(|| self.select(context, site, overloads, None, is_closed))
+        (!overloads.is_empty()).then(|| self.select_overloads(context, site, overloads, None, is_closed))
     }
 
     /// Selects the overloads that match the call's arguments. `is_closed` means that the call must invoke one of the
     /// overloads.
-    fn select(
+    fn select_overloads(
         &self,
         context: ExpressionContext<'t>,
         mut site: CallSite<'t>,
@@ -267,7 +291,7 @@ impl<'f, 't> SiteFinder<'f, 't> {
     ) -> DesignatedSite<'t> {
         let fit = |overload: &Overload<'t>| {
             let mut arguments = Cow::Borrowed(site.arguments.as_slice());
-            if let Some(object) = object.and_then(|object| passed_object(object, overload.passed)) {
+            if let Some(object) = object.and_then(|object| passed_object(object, overload.passed_object)) {
                 arguments.to_mut().push(object);
             }
             overload.interface().map_or(ArgumentFit::Maybe, |interface| overload::fit(context, &arguments, interface))
@@ -284,11 +308,11 @@ impl<'f, 't> SiteFinder<'f, 't> {
             .collect();
         let Some(first) = candidates.first() else { return (site, Vec::new()) };
         if let Some(object) = object {
-            if candidates.iter().any(|overload| overload.passed != first.passed) {
+            if candidates.iter().any(|overload| overload.passed_object != first.passed_object) {
                 site.arguments.extend(passed_object(object, &PassedObject::First));
                 return (site, Vec::new());
             }
-            site.arguments.extend(passed_object(object, first.passed));
+            site.arguments.extend(passed_object(object, first.passed_object));
         }
         let procedures = candidates.iter().flat_map(|overload| &overload.procedures);
         let designation = |procedure: &Option<_>| {
@@ -312,22 +336,23 @@ impl<'f, 't> SiteFinder<'f, 't> {
 
 /// Returns the procedure that a symbol names. For a generic name, that is the specific procedure of the same name.
 pub(super) fn designate<'t>(procedures: &FileProcedures<'t>, id: SymbolId) -> Designation<'t> {
-    if let Some(unit) = procedures.inner(id) {
-        return Designation::Defined(ProcedureLocation::Here(unit));
+    if let Some(unit) = procedures.contained_unit(id) {
+        return Designation::Defined(ProcedureLocation::ThisFile(unit));
     }
     let symbol = procedures.resolved.symbol(id);
     if symbol.is_dummy || symbol.is_pointer {
         return Designation::Variable(id);
     }
     // A procedure with BIND(C) is linked by a label that need not be its name.
-    if symbol.is_result || symbol.kind.interface().is_some_and(|interface| interface.is_bound) {
+    if symbol.is_result || symbol.kind.interface().is_some_and(|interface| interface.is_bind_c) {
         return Designation::Unknown;
     }
     if let Some(name) = procedures.external_name(id) {
         return Designation::External(name);
     }
     let origin = procedures.resolved.origin(procedures.tree, id);
-    let location = origin.and_then(|origin| procedures.location_in(origin.module, Some(origin.file), origin.name));
+    let location =
+        origin.and_then(|origin| procedures.module_procedure_location(origin.module, Some(origin.file), origin.name));
     location.map_or(Designation::Unknown, Designation::Defined)
 }
 
@@ -337,11 +362,11 @@ pub(super) fn designate_specific<'t>(
     specific: SpecificProcedure<'t>,
 ) -> Designation<'t> {
     match specific.name {
-        _ if specific.interface.is_some_and(|interface| interface.is_bound) => Designation::Unknown,
-        Specific::Symbol(symbol) => designate(procedures, symbol),
-        Specific::External(name) => Designation::External(name),
-        Specific::OfModule(origin) => procedures
-            .location_in(origin.module, Some(origin.file), origin.name)
+        _ if specific.interface.is_some_and(|interface| interface.is_bind_c) => Designation::Unknown,
+        SpecificName::Symbol(symbol) => designate(procedures, symbol),
+        SpecificName::External(name) => Designation::External(name),
+        SpecificName::InModule(origin) => procedures
+            .module_procedure_location(origin.module, Some(origin.file), origin.name)
             .map_or(Designation::Unknown, Designation::Defined),
     }
 }
@@ -378,19 +403,19 @@ fn passed_object<'t>(object: &Expression, passing: &'t PassedObject<String>) -> 
     let keyword = match passing {
         PassedObject::First => None,
         PassedObject::Named(name) => Some(name.as_str()),
-        PassedObject::Nowhere => return None,
+        PassedObject::NoPass => return None,
     };
     Some(SiteArgument { keyword, value: Some(Cow::Owned(object.clone())), is_object: true })
 }
 
 /// Returns whether the operand at a position is the passed object of a type-bound operator.
 fn passes_operand(overload: &Overload<'_>, position: usize) -> bool {
-    match overload.passed {
+    match overload.passed_object {
         PassedObject::First => position == 0,
         PassedObject::Named(name) => overload
             .interface()
             .is_none_or(|interface| interface.dummies.get(position).is_some_and(|dummy| dummy.name == *name)),
-        PassedObject::Nowhere => false,
+        PassedObject::NoPass => false,
     }
 }
 

@@ -91,25 +91,25 @@ impl ExternalProcedures {
         }
     }
 
-    fn all(&self, name: &str) -> &[LocatedDefinition] {
+    fn definitions_named(&self, name: &str) -> &[LocatedDefinition] {
         FactKey::new(FactKind::Linkage, name).record();
         self.by_name.get(name).map_or(&[], Vec::as_slice)
     }
 
     /// Returns whether the project has an external procedure or an ENTRY of this name.
     pub fn is_defined(&self, name: &str) -> bool {
-        !self.all(name).is_empty()
+        !self.definitions_named(name).is_empty()
     }
 
     /// Returns whether the project has several procedures of this name that are not copies of each other.
     pub fn has_namesakes(&self, name: &str) -> bool {
-        self.all(name).windows(2).any(|pair| pair[0].1.fingerprint != pair[1].1.fingerprint)
+        self.definitions_named(name).windows(2).any(|pair| pair[0].1.fingerprint != pair[1].1.fingerprint)
     }
 
     /// Like `has_namesakes`, but ignores procedures in files that have a main program.
     pub(super) fn has_shared_namesakes(&self, name: &str) -> bool {
         let mut shared = self
-            .all(name)
+            .definitions_named(name)
             .iter()
             .filter(|(_, definition)| !definition.is_beside_program)
             .map(|(_, definition)| definition.fingerprint);
@@ -118,8 +118,8 @@ impl ExternalProcedures {
 
     /// Returns the files that define the procedure to which `name` may refer in the file `user`. The result has several
     /// files only if different procedures of that name are equally near to `user` in the directory tree.
-    pub fn files(&self, name: &str, user: &Tree) -> Vec<&Path> {
-        self.nearest(name, user, &|_| true).into_iter().map(|(file, _)| file.as_path()).collect()
+    pub fn defining_files(&self, name: &str, user: &Tree) -> Vec<&Path> {
+        self.nearest_definitions(name, user, &|_| true).into_iter().map(|(file, _)| file.as_path()).collect()
     }
 
     /// Chooses among the external procedures of a given name, considering only the definitions that `suitable` accepts.
@@ -128,7 +128,7 @@ impl ExternalProcedures {
     /// another program. Among the others, the nearest in the directory tree is chosen, as for modules. If that one is
     /// in another directory, the procedures of a program in the user's own directory remain candidates too. Identical
     /// copies count as one procedure. The directories of other programs are not searched.
-    pub(super) fn nearest(
+    pub(super) fn nearest_definitions(
         &self,
         name: &str,
         user: &Tree,
@@ -137,7 +137,7 @@ impl ExternalProcedures {
         let path = &user.source.texts.root().path;
         let is_foreign = |(file, definition): &&LocatedDefinition| definition.is_beside_program && file != path;
         let suitable = self
-            .all(name)
+            .definitions_named(name)
             .iter()
             .filter(|(file, definition)| suitable(definition) && !self.layout.is_foreign(file, path));
         let (foreign, mut chosen): (Vec<_>, Vec<_>) = suitable.partition(is_foreign);
@@ -146,7 +146,7 @@ impl ExternalProcedures {
             chosen = nearest_files(&files, path).into_iter().map(|index| chosen[index]).collect();
         }
         let is_neighbour =
-            |(file, _): &&LocatedDefinition| paths::resolved(file).parent() == paths::resolved(path).parent();
+            |(file, _): &&LocatedDefinition| paths::normalised(file).parent() == paths::normalised(path).parent();
         if !foreign.is_empty() && !chosen.iter().any(is_neighbour) && !user.has_main_program() {
             let is_last_resort = chosen.is_empty();
             chosen.extend(foreign.into_iter().filter(|candidate| is_last_resort || is_neighbour(candidate)));

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use camfort_semantics::names::{ProcedureInterface, Specific, SymbolId};
+use camfort_semantics::names::{ProcedureInterface, SpecificName, SymbolId};
 use camfort_semantics::procedures::{FileProcedures, ProcedureLocation};
 use camfort_source::limits;
 use camfort_syntax::intrinsics::{LibraryProcedure, library_procedure};
@@ -14,7 +14,7 @@ use rustc_hash::FxHashMap;
 use super::designated::DesignatedCalls;
 use super::designation::{Designation, designate};
 use super::external::ExternalProcedures;
-use super::indirect::{ProcedureId, is_procedure, variable};
+use super::indirect::{ProcedureId, is_procedure, procedure_variable};
 use super::linkage::ProgramCalls;
 use super::site::{CallForm, CallResolution, CallSite};
 use crate::program::failures::Termination;
@@ -24,7 +24,7 @@ use crate::workspace::FileView;
 /// unknown.
 const MAX_NAMESAKES: usize = 4;
 
-/// The results of [`FileCalls::external`] for the names that have been linked so far.
+/// The results of [`FileCalls::resolve_external`] for the names that have been linked so far.
 type LinkedExternals<'t> = FxHashMap<(&'t str, bool), Vec<Option<ProcedureLocation<'t>>>>;
 
 /// The calls of a file.
@@ -74,13 +74,13 @@ impl<'t> FileCalls<'t> {
 
     /// Returns the procedure that a name denotes as a pointer target or an actual argument, if it denotes exactly one
     /// procedure of the project.
-    pub fn named(&self, symbol: SymbolId) -> Option<ProcedureLocation<'t>> {
+    pub fn named_procedure(&self, symbol: SymbolId) -> Option<ProcedureLocation<'t>> {
         if !is_procedure(&self.procedures, symbol) {
             return None;
         }
         match designate(&self.procedures, symbol) {
             Designation::Defined(location) => Some(location),
-            Designation::External(name) => self.only_external(name),
+            Designation::External(name) => self.unique_external(name),
             Designation::Variable(_) | Designation::Unknown => None,
         }
     }
@@ -91,10 +91,10 @@ impl<'t> FileCalls<'t> {
     /// The list is also empty if the callee is chosen at run time among procedures of other files. Such files usually
     /// use this file, so their summaries would join many files into one dependency cycle, and would yield only the
     /// union of their effects.
-    pub fn summarised(&self, site: &CallSite<'t>) -> Vec<ProcedureLocation<'t>> {
-        let is_dispatched = matches!(site.form, CallForm::Bound | CallForm::Indirect) && site.known().is_none();
+    pub fn summarised_callees(&self, site: &CallSite<'t>) -> Vec<ProcedureLocation<'t>> {
+        let is_dispatched = matches!(site.form, CallForm::Bound | CallForm::Indirect) && site.known_callee().is_none();
         let has_summary = |location: &ProcedureLocation<'_>| match location {
-            ProcedureLocation::Here(_) => true,
+            ProcedureLocation::ThisFile(_) => true,
             // This file has only the interface of a procedure that it does not define.
             ProcedureLocation::OtherFile { file, .. } => !is_dispatched && *file != self.path(),
         };
@@ -105,7 +105,7 @@ impl<'t> FileCalls<'t> {
     /// Returns the files that define the callees whose summaries this file needs, in order.
     pub fn dependencies(&self) -> Vec<PathBuf> {
         let mut files: Vec<PathBuf> = Vec::new();
-        for location in self.sites.iter().flat_map(|site| self.summarised(site)) {
+        for location in self.sites.iter().flat_map(|site| self.summarised_callees(site)) {
             if let ProcedureLocation::OtherFile { file, .. } = location
                 && let Err(position) = files.binary_search_by(|listed_file| listed_file.as_path().cmp(file))
             {
@@ -120,14 +120,14 @@ impl<'t> FileCalls<'t> {
         let mut callees = Vec::new();
         for site in self.sites(statement) {
             let names = site.arguments.iter().filter_map(|argument| argument.reference()?.as_name());
-            let procedure_arguments =
-                names.filter_map(|name| self.named(self.procedures.resolved.symbol_at(statement, name.name)?));
+            let procedure_arguments = names
+                .filter_map(|name| self.named_procedure(self.procedures.resolved.symbol_at(statement, name.name)?));
             callees.extend(
                 site.candidates()
                     .into_iter()
                     .flatten()
                     .chain(procedure_arguments)
-                    .filter_map(ProcedureLocation::own_unit),
+                    .filter_map(ProcedureLocation::unit_in_this_file),
             );
         }
         callees
@@ -186,10 +186,10 @@ impl<'t> FileCalls<'t> {
                 Designation::Defined(location) => vec![Some(location)],
                 Designation::External(name) if !is_doubtful => {
                     let cache_entry = externals.entry((name, site.is_function));
-                    cache_entry.or_insert_with(|| self.external(name, site.is_function)).clone()
+                    cache_entry.or_insert_with(|| self.resolve_external(name, site.is_function)).clone()
                 }
                 Designation::Variable(symbol) => {
-                    let (locations, interface) = self.indirect(symbol);
+                    let (locations, interface) = self.resolve_indirect(symbol);
                     site.interface = site.interface.or(interface);
                     locations
                 }
@@ -202,7 +202,7 @@ impl<'t> FileCalls<'t> {
             }
         }
         site.resolution = match candidates.as_slice() {
-            [] | [None] => self.library(&site).map_or(CallResolution::Unknown, CallResolution::Library),
+            [] | [None] => self.library_procedure(&site).map_or(CallResolution::Unknown, CallResolution::Library),
             [Some(location)] => CallResolution::Known(*location),
             _ => CallResolution::OneOf(candidates),
         };
@@ -210,23 +210,24 @@ impl<'t> FileCalls<'t> {
     }
 
     /// Returns the library procedure that a call invokes, given that no procedure of the project was found for it.
-    fn library(&self, site: &CallSite<'t>) -> Option<LibraryProcedure> {
+    fn library_procedure(&self, site: &CallSite<'t>) -> Option<LibraryProcedure> {
         let is_named = matches!(site.form, CallForm::Direct | CallForm::Undeclared);
         let library_entry =
             library_procedure(site.name).filter(|_| is_named && !self.externals().is_defined(site.name));
         let is_in_c = matches!(site.form, CallForm::Direct | CallForm::Generic)
             && site.interface.is_some_and(ProcedureInterface::changes_arguments_only);
-        library_entry.or(is_in_c.then_some(LibraryProcedure::ChangesArguments))
+        library_entry.or(is_in_c.then_some(LibraryProcedure::ChangesAnyArgument))
     }
 
     /// Returns the procedures that a call of an external name may invoke. An ENTRY is returned as `None`, which stands
     /// for an unknown procedure.
-    fn external(&self, name: &'t str, is_function: bool) -> Vec<Option<ProcedureLocation<'t>>> {
-        if let Some(own_unit) = self.procedures.own_external(name) {
-            return vec![own_unit.map(ProcedureLocation::Here)];
+    fn resolve_external(&self, name: &'t str, is_function: bool) -> Vec<Option<ProcedureLocation<'t>>> {
+        if let Some(own_unit) = self.procedures.external_in_this_file(name) {
+            return vec![own_unit.map(ProcedureLocation::ThisFile)];
         }
-        let definitions =
-            self.externals().nearest(name, self.procedures.tree, &|definition| definition.is_function == is_function);
+        let definitions = self
+            .externals()
+            .nearest_definitions(name, self.procedures.tree, &|definition| definition.is_function == is_function);
         // The nearest definition of a replaceable handler may not be the one that is linked.
         let is_replaced = Termination::from_name(name) == Some(Termination::ReplaceableHandler)
             && self.externals().has_shared_namesakes(name);
@@ -238,25 +239,30 @@ impl<'t> FileCalls<'t> {
     }
 
     /// Returns the external procedure with this name, unless several different procedures have the name.
-    fn only_external(&self, name: &'t str) -> Option<ProcedureLocation<'t>> {
-        if let Some(own_unit) = self.procedures.own_external(name) {
-            return own_unit.map(ProcedureLocation::Here);
+    fn unique_external(&self, name: &'t str) -> Option<ProcedureLocation<'t>> {
+        if let Some(own_unit) = self.procedures.external_in_this_file(name) {
+            return own_unit.map(ProcedureLocation::ThisFile);
         }
         let externals = Some(self.externals()).filter(|externals| !externals.has_namesakes(name))?;
-        let (file, _) = *externals.nearest(name, self.procedures.tree, &|definition| !definition.is_entry).first()?;
+        let (file, _) =
+            *externals.nearest_definitions(name, self.procedures.tree, &|definition| !definition.is_entry).first()?;
         Some(ProcedureLocation::OtherFile { file, module: None, name })
     }
 
     /// Returns the targets of a procedure variable, and the target's interface if there is only one target.
-    fn indirect(&self, symbol: SymbolId) -> (Vec<Option<ProcedureLocation<'t>>>, Option<&'t ProcedureInterface>) {
-        let targets = variable(&self.procedures, symbol).and_then(|variable| self.program.indirect.get(&variable));
+    fn resolve_indirect(
+        &self,
+        symbol: SymbolId,
+    ) -> (Vec<Option<ProcedureLocation<'t>>>, Option<&'t ProcedureInterface>) {
+        let targets = procedure_variable(&self.procedures, symbol)
+            .and_then(|variable| self.program.indirect_targets.get(&variable));
         let Some(targets) = targets else { return (vec![None], None) };
         let location = |target: &'t ProcedureId| match target {
             // The name was resolved in the file that passed it, where another namesake may be nearest.
             ProcedureId::External(name) if self.externals().has_namesakes(name) => None,
-            ProcedureId::External(name) => self.only_external(name),
+            ProcedureId::External(name) => self.unique_external(name),
             ProcedureId::InModule { file, module, name } if file == self.path() => {
-                self.procedures.location_in(module, None, name)
+                self.procedures.module_procedure_location(module, None, name)
             }
             ProcedureId::InModule { file, module, name } => {
                 Some(ProcedureLocation::OtherFile { file, module: Some(module), name })
@@ -266,7 +272,7 @@ impl<'t> FileCalls<'t> {
         let mut interface = None;
         if let [ProcedureId::InModule { file, module, name }] = targets
             && let Some(procedure) = self.procedures.resolved.procedure_in_module(module, name)
-            && matches!(procedure.name, Specific::OfModule(origin) if origin.file == file)
+            && matches!(procedure.name, SpecificName::InModule(origin) if origin.file == file)
         {
             interface = procedure.interface;
         }

@@ -65,7 +65,7 @@ pub(super) struct ProcedureFlows {
 }
 
 /// Returns the bit for an argument position. All positions beyond the last bit share that bit.
-fn bit(position: usize) -> u64 {
+fn position_bit(position: usize) -> u64 {
     1 << position.min(u64::BITS as usize - 1)
 }
 
@@ -73,70 +73,70 @@ impl ProcedureFlows {
     pub(super) fn collect(calls: &DesignatedCalls<'_>) -> Self {
         let procedures = &calls.procedures;
         let mut collector =
-            FlowCollector { procedures, found: ProcedureFlows::default(), indices: FxHashMap::default() };
+            FlowCollector { procedures, flows: ProcedureFlows::default(), indices: FxHashMap::default() };
         for statement in procedures.tree.statements.indices() {
-            collector.statement(statement);
-            calls.sites(statement).iter().for_each(|(site, callees)| collector.call(site, callees));
+            collector.record_statement(statement);
+            calls.sites(statement).iter().for_each(|(site, callees)| collector.record_call(site, callees));
         }
-        collector.found
+        collector.flows
     }
 }
 
 struct FlowCollector<'f, 't> {
     procedures: &'f FileProcedures<'t>,
-    found: ProcedureFlows,
-    /// The index of each procedure in `found.untracked`.
+    flows: ProcedureFlows,
+    /// The index of each procedure in `flows.untracked`.
     indices: FxHashMap<ProcedureId, usize>,
 }
 
 impl FlowCollector<'_, '_> {
-    fn statement(&mut self, id: StatementId) {
+    fn record_statement(&mut self, id: StatementId) {
         let tree = self.procedures.tree;
-        let kind = tree.statements[id].kind.executed();
+        let kind = tree.statements[id].kind.executed_statement();
         if let StatementKind::PointerAssignment { target, value } = kind {
-            self.assign(id, target.as_name().map(|name| name.name), value);
+            self.record_assignment(id, target.as_name().map(|name| name.name), value);
         } else if let StatementKind::ProcedureDeclaration { entities, .. } = kind {
             for entity in entities {
                 if let Some(Initializer::Pointer(value)) = entity.initial.as_deref() {
-                    self.assign(id, Some(entity.name.name), value);
+                    self.record_assignment(id, Some(entity.name.name), value);
                 }
             }
         } else if let StatementKind::TypeBoundProcedure { bindings, .. } = kind {
-            bindings.iter().for_each(|binding| self.bind(id, binding));
+            bindings.iter().for_each(|binding| self.record_binding(id, binding));
         } else if let StatementKind::Unparsed(_) = kind {
             for name in names_in_text(tree, &tree.statements[id]) {
                 if let Some(symbol) = self.procedures.resolved.symbol_at(id, name) {
                     self.value_of_symbol(symbol);
-                    self.flow_into(symbol, ProcedureValue::Unknown);
+                    self.record_flow(symbol, ProcedureValue::Unknown);
                 }
             }
         }
     }
 
-    fn assign(&mut self, id: StatementId, pointer: Option<Name>, value: &Expression) {
+    fn record_assignment(&mut self, id: StatementId, pointer: Option<Name>, value: &Expression) {
         let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
         let is_null = matches!(&value.kind, ExpressionKind::Reference(reference)
             if tree.names.text(reference.parts[0].name.name) == "null" && !reference.parts[0].lists.is_empty());
         let value = self.symbol(id, value).map_or(ProcedureValue::Unknown, |symbol| self.value_of_symbol(symbol));
         if let Some(pointer) = pointer.and_then(|name| resolved.symbol_at(id, name)).filter(|_| !is_null) {
-            self.flow_into(pointer, value);
+            self.record_flow(pointer, value);
         }
     }
 
     /// Records that a procedure is the target of a type-bound binding. The arguments of calls through the binding are
     /// not tracked.
-    fn bind(&mut self, id: StatementId, binding: &Binding) {
+    fn record_binding(&mut self, id: StatementId, binding: &Binding) {
         let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
         let name = tree.names.text(binding.target.unwrap_or(binding.name).name);
         if let Some(bound) = resolved.procedure_in_scope(tree, resolved.scope_of(id), name)
             && bound.interface.is_none_or(|interface| interface.dummies.iter().any(|dummy| dummy.is_procedure))
             && let Some(procedure) = procedure_id(self.procedures, designate_specific(self.procedures, bound))
         {
-            self.leave_untracked(procedure, u64::MAX);
+            self.mark_untracked(procedure, u64::MAX);
         }
     }
 
-    fn call(&mut self, site: &CallSite<'_>, callees: &[Designation<'_>]) {
+    fn record_call(&mut self, site: &CallSite<'_>, callees: &[Designation<'_>]) {
         // No intrinsic subroutine takes a procedure.
         if site.resolution == CallResolution::Intrinsic || site.reference.is_none() {
             return;
@@ -145,13 +145,13 @@ impl FlowCollector<'_, '_> {
         for (argument, position) in site.arguments.iter().zip(site.positions()) {
             let dummy = site.interface.and_then(|interface| interface.dummies.get(position?));
             let symbol = argument.expression().and_then(|actual| self.symbol(site.statement, actual));
-            if let Some(symbol) = symbol.filter(|_| dummy.is_none_or(|dummy| dummy.properties.pointer)) {
-                self.flow_into(symbol, ProcedureValue::Unknown);
+            if let Some(symbol) = symbol.filter(|_| dummy.is_none_or(|dummy| dummy.attributes.pointer)) {
+                self.record_flow(symbol, ProcedureValue::Unknown);
             }
             match (symbol.map_or(ProcedureValue::Unknown, |symbol| self.value_of_symbol(symbol)), position) {
                 _ if dummy.is_some_and(|dummy| !dummy.is_procedure) => {}
                 (_, None) => untracked = u64::MAX,
-                (ProcedureValue::Unknown, Some(position)) => untracked |= bit(position),
+                (ProcedureValue::Unknown, Some(position)) => untracked |= position_bit(position),
                 (value, Some(position)) => procedure_arguments.push((value, position)),
             }
         }
@@ -165,8 +165,8 @@ impl FlowCollector<'_, '_> {
             let flow = |(value, position): &(ProcedureValue, usize)| {
                 (value.clone(), ProcedureVariable::Dummy(callee.clone(), *position))
             };
-            self.found.flows.extend(procedure_arguments.iter().map(flow));
-            self.leave_untracked(callee, untracked);
+            self.flows.flows.extend(procedure_arguments.iter().map(flow));
+            self.mark_untracked(callee, untracked);
         }
     }
 
@@ -184,10 +184,11 @@ impl FlowCollector<'_, '_> {
         }
         let designation = designate(self.procedures, symbol);
         if let Designation::Variable(symbol) = designation {
-            return variable(self.procedures, symbol).map_or(ProcedureValue::Unknown, ProcedureValue::Variable);
+            return procedure_variable(self.procedures, symbol)
+                .map_or(ProcedureValue::Unknown, ProcedureValue::Variable);
         }
         let Some(procedure) = procedure_id(self.procedures, designation) else { return ProcedureValue::Unknown };
-        self.leave_untracked(procedure.clone(), u64::MAX);
+        self.mark_untracked(procedure.clone(), u64::MAX);
         // An internal procedure brings its host's variables with it, which the summary of its caller cannot express.
         if matches!(procedure, ProcedureId::Internal(..)) {
             ProcedureValue::Unknown
@@ -197,14 +198,14 @@ impl FlowCollector<'_, '_> {
     }
 
     /// Records that `value` is assigned to `symbol`, if the symbol is a procedure pointer.
-    fn flow_into(&mut self, symbol: SymbolId, value: ProcedureValue) {
+    fn record_flow(&mut self, symbol: SymbolId, value: ProcedureValue) {
         if self.procedures.resolved.symbol(symbol).is_pointer && is_procedure(self.procedures, symbol) {
-            self.found.flows.extend(variable(self.procedures, symbol).map(|pointer| (value, pointer)));
+            self.flows.flows.extend(procedure_variable(self.procedures, symbol).map(|pointer| (value, pointer)));
         }
     }
 
-    fn leave_untracked(&mut self, procedure: ProcedureId, positions: u64) {
-        let untracked = &mut self.found.untracked;
+    fn mark_untracked(&mut self, procedure: ProcedureId, positions: u64) {
+        let untracked = &mut self.flows.untracked;
         let index = *self.indices.entry(procedure).or_insert_with_key(|procedure| {
             untracked.push((procedure.clone(), 0));
             untracked.len() - 1
@@ -227,7 +228,7 @@ pub(super) fn is_procedure(procedures: &FileProcedures<'_>, symbol: SymbolId) ->
 
 fn procedure_id(procedures: &FileProcedures<'_>, designation: Designation<'_>) -> Option<ProcedureId> {
     match designation {
-        Designation::Defined(ProcedureLocation::Here(unit)) => id_of_unit(procedures, unit),
+        Designation::Defined(ProcedureLocation::ThisFile(unit)) => unit_procedure_id(procedures, unit),
         Designation::Defined(ProcedureLocation::OtherFile { file, module: Some(module), name }) => {
             Some(ProcedureId::InModule { file: file.to_path_buf(), module: module.to_owned(), name: name.to_owned() })
         }
@@ -238,7 +239,7 @@ fn procedure_id(procedures: &FileProcedures<'_>, designation: Designation<'_>) -
     }
 }
 
-fn id_of_unit(procedures: &FileProcedures<'_>, unit: UnitId) -> Option<ProcedureId> {
+fn unit_procedure_id(procedures: &FileProcedures<'_>, unit: UnitId) -> Option<ProcedureId> {
     let tree = procedures.tree;
     let name = tree.names.text(procedures.subprogram(unit)?.name.name).to_owned();
     let Some(host) = tree.units[unit].parent else { return Some(ProcedureId::External(name)) };
@@ -250,10 +251,10 @@ fn id_of_unit(procedures: &FileProcedures<'_>, unit: UnitId) -> Option<Procedure
 }
 
 /// Returns the identity of a procedure pointer or a dummy procedure; `None` if its targets are not tracked.
-pub(super) fn variable(procedures: &FileProcedures<'_>, id: SymbolId) -> Option<ProcedureVariable> {
+pub(super) fn procedure_variable(procedures: &FileProcedures<'_>, id: SymbolId) -> Option<ProcedureVariable> {
     let (tree, resolved) = (procedures.tree, procedures.resolved);
     let symbol = resolved.symbol(id);
-    if symbol.declared.is_none() && symbol.use_associated {
+    if symbol.declaration_span.is_none() && symbol.use_associated {
         let origin = resolved.origin(tree, id)?;
         let (unit, name) = (origin.module.to_owned(), origin.name.to_owned());
         return Some(ProcedureVariable::Pointer { file: origin.file.to_path_buf(), unit, name });
@@ -269,7 +270,7 @@ pub(super) fn variable(procedures: &FileProcedures<'_>, id: SymbolId) -> Option<
     }
     let is_symbol = |dummy: &DummyArgument| matches!(dummy, DummyArgument::Name(name) if name.name == symbol.name);
     let position = procedures.subprogram(unit)?.dummies.iter().position(is_symbol)?;
-    Some(ProcedureVariable::Dummy(id_of_unit(procedures, unit)?, position))
+    Some(ProcedureVariable::Dummy(unit_procedure_id(procedures, unit)?, position))
 }
 
 /// The procedures that each procedure pointer or dummy procedure may denote. A variable is listed only if all its
@@ -293,7 +294,7 @@ impl IndirectTargets {
         }
         sources.retain(|variable, _| match variable {
             ProcedureVariable::Dummy(procedure, position) => {
-                untracked.get(procedure).is_none_or(|bits| bits & bit(*position) == 0)
+                untracked.get(procedure).is_none_or(|bits| bits & position_bit(*position) == 0)
             }
             ProcedureVariable::Pointer { .. } => true,
         });

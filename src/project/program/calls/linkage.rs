@@ -32,7 +32,7 @@ impl FileLinkage {
 pub struct ProgramCalls {
     /// The external procedures.
     pub externals: ExternalProcedures,
-    pub(super) indirect: IndirectTargets,
+    pub(super) indirect_targets: IndirectTargets,
 }
 
 impl ProgramCalls {
@@ -47,7 +47,7 @@ impl ProgramCalls {
     pub fn digests(&self) -> FactDigests {
         let mut digests = FactDigests::default();
         self.externals.add_digests(&mut digests);
-        self.indirect.add_digests(&mut digests);
+        self.indirect_targets.add_digests(&mut digests);
         digests
     }
 
@@ -62,6 +62,6 @@ impl ProgramCalls {
         let externals =
             ExternalProcedures::new(definitions, project.options().headers.layout(), |path| named_files.contains(path));
         let flows: Vec<&ProcedureFlows> = files.iter().map(|(_, file)| &file.flows).collect();
-        ProgramCalls { externals, indirect: IndirectTargets::solve(&flows) }
+        ProgramCalls { externals, indirect_targets: IndirectTargets::solve(&flows) }
     }
 }

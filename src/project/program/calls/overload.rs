@@ -18,7 +18,7 @@ pub(super) enum ArgumentFit {
 }
 
 impl ArgumentFit {
-    fn from_knowledge(agreement: Option<bool>) -> Self {
+    fn from_agreement(agreement: Option<bool>) -> Self {
         agreement.map_or(ArgumentFit::Maybe, |is_match| if is_match { ArgumentFit::Yes } else { ArgumentFit::No })
     }
 }
@@ -32,7 +32,7 @@ pub(super) fn fit(
     let names: Vec<&str> = interface.dummies.iter().map(|dummy| dummy.name.as_str()).collect();
     let positions = associate(arguments, &names);
     let is_missing = |(position, dummy): (usize, &InterfaceDummy)| {
-        !dummy.properties.optional && !positions.contains(&Some(position))
+        !dummy.attributes.optional && !positions.contains(&Some(position))
     };
     if interface.dummies.iter().enumerate().any(is_missing) {
         return ArgumentFit::No;
@@ -77,7 +77,7 @@ fn argument_fit(
         Some(0) => Some(true),
         declared => context.rank(actual).filter(|_| is_ranked).map(|rank| rank == declared.unwrap_or(0)),
     };
-    ArgumentFit::from_knowledge(has_type).min(ArgumentFit::from_knowledge(has_rank))
+    ArgumentFit::from_agreement(has_type).min(ArgumentFit::from_agreement(has_rank))
 }
 
 /// Returns whether two intrinsic types may be the same. A default kind may equal any, because compiler options change
@@ -96,7 +96,7 @@ fn accepts_derived(resolved: &Resolved, dummy: SymbolType, actual: SymbolType) -
         return Some(true);
     }
     // SEQUENCE types of one name may be the same type, and a type that was not found may be any.
-    let declared = resolved.derived_type(declared).filter(|table| !table.is_open)?;
+    let declared = resolved.derived_type(declared).filter(|table| !table.is_incomplete)?;
     let is_namesake = resolved.derived_type(actual_type)?.name == declared.name;
-    (!is_namesake && resolved.ancestors(actual_type).all(|table| !table.is_open)).then_some(false)
+    (!is_namesake && resolved.ancestors(actual_type).all(|table| !table.is_incomplete)).then_some(false)
 }

@@ -124,7 +124,7 @@ impl<'t> CallSite<'t> {
     }
 
     /// Returns the procedure, if the call can invoke only one.
-    pub fn known(&self) -> Option<ProcedureLocation<'t>> {
+    pub fn known_callee(&self) -> Option<ProcedureLocation<'t>> {
         if let CallResolution::Known(location) = self.resolution { Some(location) } else { None }
     }
 

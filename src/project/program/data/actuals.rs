@@ -39,7 +39,7 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
 
     /// Returns the integer values and array extents that a call passes. Returns `None` if the callee's interface cannot
     /// have an assumed-shape dummy argument.
-    pub(super) fn actuals(&mut self, id: StatementId, call: &Reference) -> Option<ActualSizes> {
+    pub(super) fn actual_sizes(&mut self, id: StatementId, call: &Reference) -> Option<ActualSizes> {
         let sums = self.sums;
         let symbol = sums.scan.symbol(id, call).filter(|_| call.parts.len() == 1)?;
         let interface = sums.resolved.symbol(symbol).kind.interface()?;
@@ -57,7 +57,7 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
                 _ if !dummy.type_.is_some_and(|type_| type_.is_integer()) => {}
                 None => sizes.scalars.extend(sums.sum(id, actual).map(|sum| (name(), sum))),
                 Some(shape) if matches!(shape.bounds[..], [bounds] if bounds.lower == Some(1)) => {
-                    sizes.vectors.extend(self.vector(id, actual).map(|vector| (name(), vector)));
+                    sizes.vectors.extend(self.stable_vector_name(id, actual).map(|vector| (name(), vector)));
                 }
                 Some(_) => {}
             }
@@ -123,18 +123,18 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
         if array.arguments().next().is_some() || sums.object(id, array) != sums.object(id, target) {
             return None;
         }
-        let rank = sums.resolved.shapes(sums.tree, id, array).last().copied()??.rank;
+        let rank = sums.resolved.part_shapes(sums.tree, id, array).last().copied()??.rank;
         Some((0..usize::from(rank)).map(|dimension| extent_of(SizeOperand::Sibling(name.clone()), dimension)).collect())
     }
 
     /// Returns the name of an actual argument that is a local rank-1 array with lower bound 1, if the array does not
     /// change from this statement on.
-    fn vector(&self, id: StatementId, actual: &Expression) -> Option<String> {
+    fn stable_vector_name(&self, id: StatementId, actual: &Expression) -> Option<String> {
         let ExpressionKind::Reference(reference) = &actual.kind else { return None };
         let (name, symbol) = (reference.as_name()?, self.sums.scan.symbol(id, reference)?);
         let bounds = &self.sums.resolved.symbol(symbol).shape.as_ref()?.bounds;
         let is_vector = matches!(bounds[..], [bounds] if bounds.lower == Some(1));
-        (is_vector && self.sums.is_settled(id, symbol)).then(|| self.sums.tree.names.text(name.name).to_owned())
+        (is_vector && self.sums.is_unchanged_from(id, symbol)).then(|| self.sums.tree.names.text(name.name).to_owned())
     }
 
     /// Returns the extents of a whole array or of a section of one.
@@ -253,7 +253,7 @@ fn extent_of(array: SizeOperand, dimension: usize) -> Option<SizeSum> {
 
 /// Returns whether a dummy argument may have an assumed shape. An interface does not distinguish `a(:)` from `a(n)`.
 fn may_assume_shape(dummy: &InterfaceDummy) -> bool {
-    let is_deferred = dummy.properties.allocatable || dummy.properties.pointer;
+    let is_deferred = dummy.attributes.allocatable || dummy.attributes.pointer;
     let shape = dummy.shape.as_ref().filter(|shape| !is_deferred && !shape.is_explicit && shape.rank > 0);
     shape.is_some_and(|shape| shape.bounds.iter().all(|bounds| bounds.upper.is_none()))
 }

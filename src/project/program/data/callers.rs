@@ -20,7 +20,7 @@ pub(super) fn add_caller_facts(
     let has_known_calls = |&node: &usize| {
         let (procedure, name) = (&program.nodes[node], graph.name(node));
         // A file contributes its procedures once for each of its configurations.
-        let mut same_name_procedures = graph.named(name).iter().map(|&candidate| &program.nodes[candidate]);
+        let mut same_name_procedures = graph.procedures_named(name).iter().map(|&candidate| &program.nodes[candidate]);
         let mut calls = procedure.callers.iter();
         (has_main || procedure.data.is_private)
             && !procedure.callers.is_empty()
@@ -32,7 +32,7 @@ pub(super) fn add_caller_facts(
     for node in graph.components().iter().rev().flatten().copied().filter(has_known_calls) {
         let caller_facts = CallerSolver { program, effects, facts }.procedure_facts(node);
         if !caller_facts.is_empty() {
-            facts.from_callers.insert(graph.name(node).to_owned(), caller_facts);
+            facts.caller_facts.insert(graph.name(node).to_owned(), caller_facts);
         }
     }
 }
@@ -56,12 +56,15 @@ impl CallerSolver<'_, '_> {
         let mut facts = Vec::new();
         for (dummy, extents) in &first.arrays {
             for (dimension, sum) in extents.iter().enumerate() {
-                let Some(extent) = sum.as_ref().and_then(|sum| self.in_callee(caller, first, sum)) else { continue };
+                let Some(extent) = sum.as_ref().and_then(|sum| self.to_callee_terms(caller, first, sum)) else {
+                    continue;
+                };
                 let is_consistent = |&(caller, call): &(usize, &ActualSizes)| {
                     // An optional argument that is absent has no extents.
                     let Some((_, extents)) = call.arrays.iter().find(|(name, _)| name == dummy) else { return true };
-                    let actual_extent = extents.get(dimension).and_then(|sum| self.resolved(caller, sum.as_ref()?));
-                    actual_extent.is_some() && actual_extent == self.in_caller(caller, call, &extent)
+                    let actual_extent =
+                        extents.get(dimension).and_then(|sum| self.resolve_extents(caller, sum.as_ref()?));
+                    actual_extent.is_some() && actual_extent == self.to_caller_terms(caller, call, &extent)
                 };
                 // A single call with its own array is as suspect as the callee. The preconditions of the callee are
                 // checked at that call, which shows both.
@@ -88,7 +91,7 @@ impl CallerSolver<'_, '_> {
 
     /// Replaces the array extents in a caller's size expression with their known values. Returns `None` if an extent is
     /// unknown, or if a module variable in the expression may change during the caller.
-    fn resolved(&self, caller: usize, sum: &SizeSum) -> Option<SizeSum> {
+    fn resolve_extents(&self, caller: usize, sum: &SizeSum) -> Option<SizeSum> {
         let name = self.program.graph.name(caller);
         let sum = replace_operands(sum, &mut |operand| match operand {
             SizeOperand::Extent(array, dimension) => self.extent(caller, array, *dimension),
@@ -109,7 +112,7 @@ impl CallerSolver<'_, '_> {
                     &caller_facts.iter().find(|fact| fact.dummy == *dummy && fact.dimension == Some(dimension))?.extent;
                 let changes = |operand: &SizeOperand| {
                     let SizeOperand::Local(name, _) = operand else { return false };
-                    !self.effects.dummies.keeps_dummy(caller, name)
+                    !self.effects.dummies.preserves_dummy(caller, name)
                 };
                 (!extent.atoms().any(changes)).then(|| extent.clone())
             }
@@ -118,8 +121,8 @@ impl CallerSolver<'_, '_> {
     }
 
     /// Rewrites a caller's size expression in terms of the callee's dummy arguments and module variables.
-    fn in_callee(&self, caller: usize, call: &ActualSizes, sum: &SizeSum) -> Option<SizeSum> {
-        replace_operands(&self.resolved(caller, sum)?, &mut |operand| {
+    fn to_callee_terms(&self, caller: usize, call: &ActualSizes, sum: &SizeSum) -> Option<SizeSum> {
+        replace_operands(&self.resolve_extents(caller, sum)?, &mut |operand| {
             let scalar = call
                 .scalars
                 .iter()
@@ -136,7 +139,7 @@ impl CallerSolver<'_, '_> {
     }
 
     /// Rewrites a callee's size expression in terms of the actual arguments of a call.
-    fn in_caller(&self, caller: usize, call: &ActualSizes, sum: &SizeSum) -> Option<SizeSum> {
+    fn to_caller_terms(&self, caller: usize, call: &ActualSizes, sum: &SizeSum) -> Option<SizeSum> {
         let sum = replace_operands(sum, &mut |operand| match operand {
             SizeOperand::Local(dummy, None) => Some(call.scalars.iter().find(|(name, _)| name == dummy)?.1.clone()),
             SizeOperand::Local(dummy, element) => {
@@ -147,7 +150,7 @@ impl CallerSolver<'_, '_> {
                 Some(SizeSum::atom(operand.clone()))
             }
         })?;
-        self.resolved(caller, &sum)
+        self.resolve_extents(caller, &sum)
     }
 }
 

@@ -22,12 +22,12 @@ pub(crate) fn collect(scan: &FileScan<'_>, is_primary: bool) -> FileData {
         arrays: ActualEvaluator::new(&sums),
         procedures: scan.units.iter().map(|&unit| declared_procedure(scan, unit)).collect(),
         untimed: UntimedDefinitions::default(),
-        structures: FxHashSet::default(),
+        recorded_structures: FxHashSet::default(),
     };
     scan.text.hidden.writes.iter().for_each(|write| collector.untimed.add_by_name(write.clone()));
-    scan.text.writes.iter().for_each(|write| collector.write(write));
+    scan.text.writes.iter().for_each(|write| collector.record_write(write));
     for call in scan.text.mentions.iter().filter(|mention| mention.is_called) {
-        let actuals = collector.arrays.actuals(call.statement, call.reference);
+        let actuals = collector.arrays.actual_sizes(call.statement, call.reference);
         if let Some(caller) = collector.procedure(call.statement) {
             let position = sums.positions.position(call.statement);
             caller.calls.push(DataCall { callee: call.callee, position, actuals });
@@ -84,15 +84,15 @@ struct DefinitionCollector<'c, 't> {
     procedures: Vec<ProcedureData>,
     untimed: UntimedDefinitions,
     /// The pairs of a derived type and a change that have already been recorded.
-    structures: FxHashSet<(TypeId, DataChange)>,
+    recorded_structures: FxHashSet<(TypeId, DataChange)>,
 }
 
 impl DefinitionCollector<'_, '_> {
     fn procedure(&mut self, statement: StatementId) -> Option<&mut ProcedureData> {
-        self.procedures.get_mut(self.sums.scan.procedure_of(statement)?)
+        self.procedures.get_mut(self.sums.scan.procedure_index(statement)?)
     }
 
-    fn write(&mut self, write: &VariableWrite<'_>) {
+    fn record_write(&mut self, write: &VariableWrite<'_>) {
         let (sums, id) = (self.sums, write.statement);
         let (header, reference) = match write.reference.parts.len() {
             1 => sums.scan.selector(id, &write.reference),
@@ -110,7 +110,7 @@ impl DefinitionCollector<'_, '_> {
             }
             DataClass::Allocatable(_) | DataClass::Pointer(_) | DataClass::Untracked => (String::new(), None),
         };
-        self.write_structure(write);
+        self.record_structure_write(write);
         let Some(change) = change else { return };
         let subject = DataSubject::Exact(name);
         let is_timed = !matches!(write.kind, WriteKind::Aliased);
@@ -125,7 +125,7 @@ impl DefinitionCollector<'_, '_> {
 
     /// Records a change of a whole structure by input or by a procedure outside the project. An assignment is not
     /// recorded, because it copies a structure whose components already satisfy all derived facts.
-    fn write_structure(&mut self, write: &VariableWrite<'_>) {
+    fn record_structure_write(&mut self, write: &VariableWrite<'_>) {
         let text = self.sums.scan.text;
         let change = match &write.kind {
             WriteKind::Defined => DataChange::Value,
@@ -141,7 +141,7 @@ impl DefinitionCollector<'_, '_> {
         let is_in_project = |callee: &str| {
             let symbol = self.sums.tree.names.get(callee).and_then(|name| resolved.symbol_at(write.statement, name));
             let interface = symbol.and_then(|symbol| resolved.symbol(symbol).kind.interface());
-            interface.is_some_and(|interface| !interface.is_external && !interface.is_bound)
+            interface.is_some_and(|interface| !interface.is_external && !interface.is_bind_c)
         };
         if matches!(&change, DataChange::Passed(argument) if !pending.is_empty() && is_in_project(&text.callee(argument.callee).name))
         {
@@ -149,12 +149,12 @@ impl DefinitionCollector<'_, '_> {
         }
         while let Some(type_) = pending.pop() {
             let Some(table) = resolved.derived_type(type_).filter(|table| table.module.is_some()) else { continue };
-            if self.structures.insert((type_, change.clone())) {
+            if self.recorded_structures.insert((type_, change.clone())) {
                 self.untimed.define(DataSubject::Components(table.name.clone()), change.clone());
                 let stored = table
                     .components
                     .iter()
-                    .filter(|component| !component.properties.pointer && !component.properties.allocatable);
+                    .filter(|component| !component.attributes.pointer && !component.attributes.allocatable);
                 pending.extend(stored.filter_map(|component| component.type_?.derived()).chain(table.parent));
             }
         }

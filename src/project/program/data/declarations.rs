@@ -14,7 +14,7 @@ use crate::program::scan::{FileScan, data_values, is_null};
 pub(super) fn line_of(tree: &Tree, id: StatementId) -> DataLine {
     let texts = &tree.source.texts;
     let (path, start, _) = texts.locate(tree.statements[id].span);
-    DataLine { included: (path != texts.root().path).then(|| path.to_path_buf()), number: start.line }
+    DataLine { included_path: (path != texts.root().path).then(|| path.to_path_buf()), number: start.line }
 }
 
 /// Returns the declarations of integer scalars and of ALLOCATABLE or POINTER arrays in the modules of a file.
@@ -26,7 +26,8 @@ pub(super) fn declarations(scan: &FileScan<'_>) -> Vec<DataDeclaration> {
         let Some(module) = tree.unit_of[id].and_then(|unit| tree.module_name(unit)) else { continue };
         if let StatementKind::Data(sets) = &statement.kind {
             for (variable, value) in sets.iter().flat_map(data_values) {
-                let initial = resolved.constant(tree, id, value).map_or(InitialData::Unknown, InitialData::Constant);
+                let initial =
+                    resolved.integer_constant(tree, id, value).map_or(InitialData::Unknown, InitialData::Constant);
                 initialised.extend(tracked_variable(tree, resolved, id, variable.name).map(|name| (name, initial)));
             }
         }
@@ -45,7 +46,7 @@ pub(super) fn declarations(scan: &FileScan<'_>) -> Vec<DataDeclaration> {
                 None => InitialData::Undefined,
                 Some(Initializer::Pointer(target)) if is_null(tree, target) => InitialData::Undefined,
                 Some(Initializer::Value(value)) => {
-                    resolved.constant(tree, id, value).map_or(InitialData::Unknown, InitialData::Constant)
+                    resolved.integer_constant(tree, id, value).map_or(InitialData::Unknown, InitialData::Constant)
                 }
                 Some(Initializer::Pointer(_) | Initializer::Slashes(_)) => InitialData::Unknown,
             };
@@ -65,7 +66,7 @@ pub(super) fn declarations(scan: &FileScan<'_>) -> Vec<DataDeclaration> {
 fn tracked_variable(tree: &Tree, resolved: &Resolved, id: StatementId, name: Name) -> Option<String> {
     let symbol = resolved.symbol_at(id, name)?;
     let variable = resolved.symbol(symbol);
-    if variable.is_volatile || variable.equivalenced || variable.in_common {
+    if variable.is_volatile || variable.is_equivalenced || variable.in_common {
         return None;
     }
     match data_class(tree, resolved, symbol, &[]) {

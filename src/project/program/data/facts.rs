@@ -18,7 +18,7 @@ pub struct FactOrigin {
 
 impl FactOrigin {
     pub(super) fn new(file: &Path, line: &DataLine) -> Self {
-        FactOrigin { path: line.included.as_deref().unwrap_or(file).to_path_buf(), line: line.number }
+        FactOrigin { path: line.included_path.as_deref().unwrap_or(file).to_path_buf(), line: line.number }
     }
 }
 
@@ -70,14 +70,14 @@ pub struct DataFacts {
     pub(super) facts: FxHashMap<String, DataFact>,
     /// The extents of dummy arrays that were derived from the calls of each procedure, keyed by the procedure's unique
     /// name.
-    pub(super) from_callers: FxHashMap<String, Vec<CallerFact>>,
+    pub(super) caller_facts: FxHashMap<String, Vec<CallerFact>>,
 }
 
 impl DataFacts {
     /// Adds a hash of each fact and its origin.
     pub(in crate::program) fn add_digests(&self, digests: &mut FactDigests) {
         self.facts.iter().for_each(|(name, fact)| digests.add(FactKey::new(FactKind::Data, name), fact));
-        self.from_callers.iter().for_each(|(name, facts)| digests.add(FactKey::new(FactKind::Data, name), facts));
+        self.caller_facts.iter().for_each(|(name, facts)| digests.add(FactKey::new(FactKind::Data, name), facts));
     }
 
     /// Returns the fact about the variable or component with a data name such as `grid::nx`.
@@ -96,6 +96,6 @@ impl DataFacts {
     /// Returns the extents that the assumed-shape dummy arguments of a procedure have in every call.
     pub fn caller_facts(&self, procedure: &str) -> &[CallerFact] {
         FactKey::new(FactKind::Data, procedure).record();
-        self.from_callers.get(procedure).map_or(&[], Vec::as_slice)
+        self.caller_facts.get(procedure).map_or(&[], Vec::as_slice)
     }
 }

@@ -47,7 +47,8 @@ pub fn data_class(tree: &Tree, resolved: &Resolved, symbol: SymbolId, components
         if !variable.use_associated || !matches!(variable.kind, SymbolKind::Variable) {
             return DataClass::Untracked;
         }
-        let class = class(variable.type_, variable.shape.as_ref(), variable.is_allocatable, variable.is_pointer);
+        let class =
+            class_constructor(variable.type_, variable.shape.as_ref(), variable.is_allocatable, variable.is_pointer);
         return class
             .and_then(|class| variable_name(tree, resolved, symbol).map(class))
             .unwrap_or(DataClass::Untracked);
@@ -56,18 +57,20 @@ pub fn data_class(tree: &Tree, resolved: &Resolved, symbol: SymbolId, components
         |type_: Option<SymbolType>, name: Name| resolved.component_with_owner(type_?.derived()?, tree.names.text(name));
     let object = parents.iter().fold(variable.type_, |type_, &name| component_of(type_, name)?.0.type_);
     let Some((component, owner)) = component_of(object, last) else { return DataClass::Unresolved };
-    let properties = component.properties;
-    match (&owner.module, class(component.type_, component.shape.as_ref(), properties.allocatable, properties.pointer))
-    {
+    let properties = component.attributes;
+    match (
+        &owner.module,
+        class_constructor(component.type_, component.shape.as_ref(), properties.allocatable, properties.pointer),
+    ) {
         (Some(module), Some(class)) => class(component_name(module, &owner.name, &component.name)),
-        (None, _) if owner.is_open => DataClass::Unresolved,
+        (None, _) if owner.is_incomplete => DataClass::Unresolved,
         _ => DataClass::Untracked,
     }
 }
 
 /// Returns the `DataClass` constructor for an integer scalar, an ALLOCATABLE array or a POINTER array. Returns `None`
 /// for any other declaration.
-fn class(
+fn class_constructor(
     type_: Option<SymbolType>,
     shape: Option<&Shape>,
     is_allocatable: bool,

@@ -19,33 +19,33 @@ use super::procedures::DataProcedures;
 use super::record::{DataChange, DataDefinition, DataFormula};
 
 /// A statement that may change a size or array bounds, with the index of the procedure that contains it.
-pub(super) type PlacedDefinition<'f> = (usize, &'f DataDefinition);
+pub(super) type LocatedDataDefinition<'f> = (usize, &'f DataDefinition);
 
 /// All statements that set one size or the bounds of one array, such as `allocate (x(n))`. Each change to an operand of
 /// these formulas, here `n`, is checked against them.
 pub(super) struct FormulaSites<'g, 'f> {
     program: &'g DataProcedures<'f>,
-    definitions: &'g [PlacedDefinition<'f>],
-    formulas: Vec<(PlacedDefinition<'f>, &'f DataFormula)>,
+    definitions: &'g [LocatedDataDefinition<'f>],
+    formulas: Vec<(LocatedDataDefinition<'f>, &'f DataFormula)>,
     /// The procedures that execute one of the defining statements, such as `allocate (x(n))`, every time they are
     /// called.
-    always_evaluating: OnceCell<FixedBitSet>,
+    always_evaluating_procedures: OnceCell<FixedBitSet>,
 }
 
 impl<'g, 'f> FormulaSites<'g, 'f> {
     /// Creates the set from all definitions of one size or array.
-    pub(super) fn new(program: &'g DataProcedures<'f>, definitions: &'g [PlacedDefinition<'f>]) -> Self {
-        let formula = |&(node, definition): &PlacedDefinition<'f>| match &definition.change {
+    pub(super) fn new(program: &'g DataProcedures<'f>, definitions: &'g [LocatedDataDefinition<'f>]) -> Self {
+        let formula = |&(node, definition): &LocatedDataDefinition<'f>| match &definition.change {
             DataChange::Formula(formula) => Some(((node, definition), &**formula)),
             _ => None,
         };
         let formulas = definitions.iter().filter_map(formula).collect();
-        FormulaSites { program, definitions, formulas, always_evaluating: OnceCell::new() }
+        FormulaSites { program, definitions, formulas, always_evaluating_procedures: OnceCell::new() }
     }
 
     /// Returns whether the formulas, such as the bounds in `allocate (x(n))`, still hold after a statement changes
     /// their operand `n`.
-    pub(super) fn survive(&self, (node, definition): PlacedDefinition<'_>) -> bool {
+    pub(super) fn hold_after(&self, (node, definition): LocatedDataDefinition<'_>) -> bool {
         if self.is_repaired(node, definition) {
             return true;
         }
@@ -84,7 +84,7 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
         };
         own_definitions.any(|candidate| {
             let DataChange::Formula(formula) = &candidate.change else { return false };
-            let is_before = position.index < formula.since.index && !calls_between(candidate.position.index);
+            let is_before = position.index < formula.first_read.index && !calls_between(candidate.position.index);
             is_related(candidate)
                 && candidate.position.accompanies(position)
                 && (is_before || formula.stores.contains(&position.index))
@@ -103,7 +103,7 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
         while let Some((node, position, is_start)) = pending.pop() {
             let is_direct = self.formulas.iter().any(|((owner, definition), formula)| {
                 let is_store = is_start && formula.stores.contains(&position.index) && !position.may_precede(position);
-                let is_before = formula.since.may_precede(position) || definition.position.may_precede(position);
+                let is_before = formula.first_read.may_precede(position) || definition.position.may_precede(position);
                 *owner == node && is_before && !is_store
             });
             let is_in_callee = program.nodes[node].data.calls.iter().any(|call| {
@@ -126,7 +126,7 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
     /// such as `allocate (x(n))`.
     fn is_evaluated_after(&self, node: usize, position: &ControlPosition, visited: &mut FxHashSet<usize>) -> bool {
         let program = self.program;
-        let evaluating = self.always_evaluating.get_or_init(|| {
+        let evaluating = self.always_evaluating_procedures.get_or_init(|| {
             let unconditional_formulas =
                 self.formulas.iter().filter(|((_, definition), _)| definition.position.is_unconditional());
             program.callers_of(unconditional_formulas.map(|((node, _), _)| *node).collect(), &|call| {

@@ -13,17 +13,17 @@ pub(super) struct ControlPosition {
     /// The index of the statement.
     pub index: u32,
     /// The outermost loop around the statement.
-    repeated: Option<Range<u32>>,
+    outermost_loop: Option<Range<u32>>,
     /// The innermost branch or loop around the statement.
     block: Option<Range<u32>>,
     /// The earlier branches of the IF and SELECT constructs around the statement.
-    alternatives: Vec<Range<u32>>,
+    earlier_branches: Vec<Range<u32>>,
 }
 
 impl ControlPosition {
     /// Returns whether this statement may be executed before `other` in the same call of their procedure.
     pub(super) fn may_precede(&self, other: &ControlPosition) -> bool {
-        if let (Some(own_range), Some(other_range)) = (&self.repeated, &other.repeated)
+        if let (Some(own_range), Some(other_range)) = (&self.outermost_loop, &other.outermost_loop)
             && own_range.start < other_range.end
             && other_range.start < own_range.end
         {
@@ -35,7 +35,7 @@ impl ControlPosition {
     /// Returns whether two statements are in different branches of one construct.
     pub(super) fn excludes(&self, other: &ControlPosition) -> bool {
         let (first, second) = if self.index < other.index { (self, other) } else { (other, self) };
-        second.alternatives.iter().any(|branch| branch.contains(&first.index))
+        second.earlier_branches.iter().any(|branch| branch.contains(&first.index))
     }
 
     /// Returns whether this statement is executed whenever `other` is, unless the procedure returns early.
@@ -80,9 +80,9 @@ impl<'t> ControlPositions<'t> {
         let jumps = tree.unit_of[id].and_then(|unit| self.jump_ranges.get(&unit));
         let mut position = ControlPosition {
             index,
-            repeated: jumps.filter(|range| range.contains(&index)).cloned(),
+            outermost_loop: jumps.filter(|range| range.contains(&index)).cloned(),
             block: tree.statements[id].kind.action().map(|_| index..index + 1),
-            alternatives: Vec::new(),
+            earlier_branches: Vec::new(),
         };
         for construct in std::iter::successors(tree.construct_of[id], |&inner| tree.constructs[inner].parent) {
             let construct = &tree.constructs[construct];
@@ -90,8 +90,8 @@ impl<'t> ControlPositions<'t> {
             let end = construct.last.raw() + 1;
             match construct.kind {
                 ConstructKind::Do => {
-                    let inner = position.repeated.take().unwrap_or(first..end);
-                    position.repeated = Some(inner.start.min(first)..inner.end.max(end));
+                    let inner = position.outermost_loop.take().unwrap_or(first..end);
+                    position.outermost_loop = Some(inner.start.min(first)..inner.end.max(end));
                     position.block.get_or_insert(first..end);
                 }
                 ConstructKind::If
@@ -105,7 +105,7 @@ impl<'t> ControlPositions<'t> {
                     position.block.get_or_insert(start..construct.headers.get(next).map_or(end, |header| header.raw()));
                     if start > first {
                         // The first header is executed on the way to every branch.
-                        position.alternatives.push(first + 1..start);
+                        position.earlier_branches.push(first + 1..start);
                     }
                 }
                 _ => {}

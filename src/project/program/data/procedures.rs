@@ -9,7 +9,7 @@ use super::record::{DataCall, FileData, ProcedureData};
 use crate::program::graph::CallGraph;
 
 /// The data of one procedure.
-pub(super) struct PlacedProcedure<'f> {
+pub(super) struct LinkedProcedure<'f> {
     pub path: &'f Path,
     pub data: &'f ProcedureData,
     /// The calls that may invoke the procedure, each with its caller. Calls in procedures that may run at an unknown
@@ -21,7 +21,7 @@ pub(super) struct PlacedProcedure<'f> {
 /// The procedures of the program, by their indices in the call graph.
 pub(super) struct DataProcedures<'f> {
     pub graph: &'f CallGraph,
-    pub nodes: Vec<PlacedProcedure<'f>>,
+    pub nodes: Vec<LinkedProcedure<'f>>,
     /// The procedures that may run at an unknown time, for example through a procedure pointer.
     pub untimed: FixedBitSet,
 }
@@ -31,7 +31,7 @@ impl<'f> DataProcedures<'f> {
     pub(super) fn new(graph: &'f CallGraph, files: &[(&'f Path, &'f FileData)]) -> Self {
         let mut nodes = Vec::with_capacity(graph.procedure_count());
         for &(path, file) in files {
-            let node = |data| PlacedProcedure { path, data, callers: Vec::new(), ancestors: OnceCell::new() };
+            let node = |data| LinkedProcedure { path, data, callers: Vec::new(), ancestors: OnceCell::new() };
             nodes.extend(file.procedures.iter().map(node));
         }
         for (caller, data) in files.iter().flat_map(|(_, file)| &file.procedures).enumerate() {
@@ -42,7 +42,11 @@ impl<'f> DataProcedures<'f> {
             }
         }
         let roots = graph.untimed_procedures().to_vec();
-        DataProcedures { graph, nodes, untimed: graph.closure(roots, &|node, next| next.extend(graph.callees(node))) }
+        DataProcedures {
+            graph,
+            nodes,
+            untimed: graph.transitive_closure(roots, &|node, next| next.extend(graph.callees(node))),
+        }
     }
 
     /// Returns whether a call in `caller` may directly invoke a procedure for which `is_wanted` holds.
@@ -52,7 +56,7 @@ impl<'f> DataProcedures<'f> {
 
     /// Returns `procedures` and their direct and indirect callers, using only the calls that `is_relevant` accepts.
     pub(super) fn callers_of(&self, procedures: Vec<usize>, is_relevant: &dyn Fn(&DataCall) -> bool) -> FixedBitSet {
-        self.graph.closure(procedures, &|node, pending| {
+        self.graph.transitive_closure(procedures, &|node, pending| {
             let calls = self.nodes[node].callers.iter().filter(|(_, call)| is_relevant(call));
             pending.extend(calls.map(|(caller, _)| caller));
         })

@@ -25,7 +25,7 @@ pub(crate) struct FileData {
 /// A line of the file or of a file that it includes.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub(super) struct DataLine {
-    pub included: Option<PathBuf>,
+    pub included_path: Option<PathBuf>,
     pub number: u32,
 }
 
@@ -127,7 +127,7 @@ pub(super) struct DataFormula {
     pub sums: Vec<Option<SizeSum>>,
     /// The first statement that reads an operand of the formula. That statement may precede the defining statement, as
     /// `m = n` precedes `allocate (x(m))`.
-    pub since: ControlPosition,
+    pub first_read: ControlPosition,
     /// The indices of the assignments through which a local variable was replaced in the formula. For example,
     /// `f%n = n` lets the formula use `f%n` in place of `n`.
     pub stores: Vec<u32>,

@@ -7,7 +7,7 @@ use rustc_hash::FxHashMap;
 use super::callers::add_caller_facts;
 use super::facts::{DataFact, DataFactKind, DataFacts, FactOrigin};
 use super::naming::{last_name, type_name};
-use super::order::{FormulaSites, PlacedDefinition};
+use super::order::{FormulaSites, LocatedDataDefinition};
 use super::procedures::DataProcedures;
 use super::record::{DataChange, DataDeclaration, DataDefinition, DataFormula, DataSubject, FileData, InitialData};
 use super::size::{SizeOperand, SizeSum, replace_operands};
@@ -29,9 +29,9 @@ pub(crate) fn solve(files: &[(&Path, &FileData)], effects: &ProgramEffects) -> D
     for (&name, data) in &program.data {
         let is_private = data.declarations.iter().all(|(_, declaration)| declaration.is_private);
         // A program outside the project may set a public variable, above all one that the project never sets.
-        let has_all_values = is_private || if data.of_value.is_empty() { is_closed } else { has_main };
-        let fact = program.bounds(name, data).or_else(|| program.relation(name, data));
-        let fact = fact.or_else(|| program.range(data).filter(|_| has_all_values));
+        let has_all_values = is_private || if data.value_definitions.is_empty() { is_closed } else { has_main };
+        let fact = program.bounds_fact(name, data).or_else(|| program.relation_fact(name, data));
+        let fact = fact.or_else(|| program.range_fact(data).filter(|_| has_all_values));
         facts.facts.extend(fact.map(|fact| (name.to_owned(), fact)));
     }
     program.drop_reshaped(&mut facts);
@@ -45,9 +45,9 @@ pub(crate) fn solve(files: &[(&Path, &FileData)], effects: &ProgramEffects) -> D
 struct DataHistory<'f> {
     declarations: Vec<(&'f Path, &'f DataDeclaration)>,
     /// The statements that may change the value, which matter if the variable or component is an integer scalar.
-    of_value: Vec<PlacedDefinition<'f>>,
+    value_definitions: Vec<LocatedDataDefinition<'f>>,
     /// The statements that may change the bounds, which matter if the variable or component is an array.
-    of_bounds: Vec<PlacedDefinition<'f>>,
+    bounds_definitions: Vec<LocatedDataDefinition<'f>>,
     /// Whether a structure constructor may set the component.
     is_constructed: bool,
 }
@@ -58,7 +58,7 @@ impl DataHistory<'_> {
     fn is_set_in_project(&self) -> bool {
         let is_initialised =
             self.declarations.iter().all(|(_, declaration)| declaration.initial != InitialData::Undefined);
-        !self.is_constructed && (is_initialised || !self.of_value.is_empty())
+        !self.is_constructed && (is_initialised || !self.value_definitions.is_empty())
     }
 }
 
@@ -92,7 +92,7 @@ impl<'g, 'f> DataProgram<'g, 'f> {
                 let names: Vec<&str> = match &definition.subject {
                     DataSubject::Exact(name) => vec![name],
                     DataSubject::LastName(name) => graph
-                        .meanings(name)
+                        .resolve_aliases(name)
                         .iter()
                         .filter_map(|meaning| by_last_name.get(meaning))
                         .flatten()
@@ -116,8 +116,8 @@ impl<'g, 'f> DataProgram<'g, 'f> {
                 };
                 for name in names {
                     let Some(history) = data.get_mut(name) else { continue };
-                    history.of_value.extend(changes_value.then_some((node, definition)));
-                    history.of_bounds.extend(changes_bounds.then_some((node, definition)));
+                    history.value_definitions.extend(changes_value.then_some((node, definition)));
+                    history.bounds_definitions.extend(changes_bounds.then_some((node, definition)));
                 }
             }
         }
@@ -132,7 +132,7 @@ impl<'g, 'f> DataProgram<'g, 'f> {
 
     /// Returns the values or bounds that the given statements set, and the location of the first such statement.
     /// Returns `None` if a statement has an unknown effect, or if none sets a value or bounds.
-    fn formulas(&self, definitions: &[PlacedDefinition<'f>]) -> Option<(Vec<&'f DataFormula>, FactOrigin)> {
+    fn formulas(&self, definitions: &[LocatedDataDefinition<'f>]) -> Option<(Vec<&'f DataFormula>, FactOrigin)> {
         let (mut formulas, mut origin) = (Vec::new(), None);
         for &(node, definition) in definitions {
             match &definition.change {
@@ -158,7 +158,7 @@ impl<'g, 'f> DataProgram<'g, 'f> {
         &self,
         name: &str,
         data: &DataHistory<'f>,
-        definitions: &[PlacedDefinition<'f>],
+        definitions: &[LocatedDataDefinition<'f>],
     ) -> Option<(Vec<Option<SizeSum>>, FactOrigin)> {
         if data.is_constructed
             || data.declarations.iter().any(|(_, declaration)| declaration.initial != InitialData::Undefined)
@@ -181,8 +181,9 @@ impl<'g, 'f> DataProgram<'g, 'f> {
                             .data
                             .get(support.as_str())
                             .filter(|history| history.is_set_in_project() && support != name);
-                        let harmful = history
-                            .map(|history| history.of_value.iter().find(|&&definition| !sites.survive(definition)));
+                        let harmful = history.map(|history| {
+                            history.value_definitions.iter().find(|&&definition| !sites.hold_after(definition))
+                        });
                         if let Some(Some((node, definition))) = harmful {
                             let (procedure, change) = (self.procedures.graph.name(*node), &definition.change);
                             tracing::debug!(
@@ -201,23 +202,23 @@ impl<'g, 'f> DataProgram<'g, 'f> {
         Some((sums, origin))
     }
 
-    fn bounds(&self, name: &str, data: &DataHistory<'f>) -> Option<DataFact> {
-        let (bounds, origin) = self.lasting_sums(name, data, &data.of_bounds)?;
+    fn bounds_fact(&self, name: &str, data: &DataHistory<'f>) -> Option<DataFact> {
+        let (bounds, origin) = self.lasting_sums(name, data, &data.bounds_definitions)?;
         bounds.iter().any(Option::is_some).then_some(DataFact { kind: DataFactKind::Bounds(bounds), origin })
     }
 
-    fn relation(&self, name: &str, data: &DataHistory<'f>) -> Option<DataFact> {
-        let (mut sums, origin) = self.lasting_sums(name, data, &data.of_value)?;
+    fn relation_fact(&self, name: &str, data: &DataHistory<'f>) -> Option<DataFact> {
+        let (mut sums, origin) = self.lasting_sums(name, data, &data.value_definitions)?;
         let sum = sums.pop()?.filter(|sum| sum.as_constant().is_none())?;
         Some(DataFact { kind: DataFactKind::Relation(sum), origin })
     }
 
     /// Returns the fact about an integer scalar whose initial value and assigned values are all constants.
-    fn range(&self, data: &DataHistory<'f>) -> Option<DataFact> {
+    fn range_fact(&self, data: &DataHistory<'f>) -> Option<DataFact> {
         let mut values = Vec::new();
         for (_, declaration) in &data.declarations {
             match declaration.initial {
-                InitialData::Undefined if data.of_value.is_empty() => return None,
+                InitialData::Undefined if data.value_definitions.is_empty() => return None,
                 InitialData::Undefined => {}
                 InitialData::Constant(value) => values.push(value),
                 InitialData::Unknown => return None,
@@ -225,15 +226,15 @@ impl<'g, 'f> DataProgram<'g, 'f> {
         }
         let (path, declaration) = data.declarations.first().filter(|_| !data.is_constructed)?;
         let mut origin = FactOrigin::new(path, &declaration.line);
-        if !data.of_value.is_empty() {
+        if !data.value_definitions.is_empty() {
             let formulas;
-            (formulas, origin) = self.formulas(&data.of_value)?;
+            (formulas, origin) = self.formulas(&data.value_definitions)?;
             for formula in formulas {
                 values.push(formula.sums.first()?.as_ref()?.as_constant()?);
             }
         }
         let (minimum, maximum) = (*values.iter().min()?, *values.iter().max()?);
-        let is_initial = minimum == maximum && data.of_value.is_empty();
+        let is_initial = minimum == maximum && data.value_definitions.is_empty();
         Some(DataFact {
             kind: if is_initial { DataFactKind::Initial(minimum) } else { DataFactKind::Range(minimum, maximum) },
             origin,
@@ -245,7 +246,7 @@ impl<'g, 'f> DataProgram<'g, 'f> {
     fn drop_reshaped(&self, facts: &mut DataFacts) {
         loop {
             let is_reshaped = |name: &&String| {
-                self.data[name.as_str()].of_bounds.iter().any(|(_, definition)| {
+                self.data[name.as_str()].bounds_definitions.iter().any(|(_, definition)| {
                     let DataChange::ShapeOf(operands) = &definition.change else { return false };
                     !operands.iter().any(|extents| has_extents(facts, name, extents))
                 })
@@ -273,7 +274,7 @@ fn has_extents(facts: &DataFacts, array: &str, extents: &[Option<SizeSum>]) -> b
             return Some(true);
         }
         let surplus = facts.extent(array, dimension)?.checked_add_multiple(extent, -1)?;
-        Some(expanded(facts, &surplus, MAX_RELATIONS)?.as_constant() == Some(0))
+        Some(expand_sum(facts, &surplus, MAX_RELATIONS)?.as_constant() == Some(0))
     };
     let mut dimensions = extents.iter().enumerate();
     !extents.is_empty()
@@ -282,7 +283,7 @@ fn has_extents(facts: &DataFacts, array: &str, extents: &[Option<SizeSum>]) -> b
 }
 
 /// Replaces the extents and sizes in a sum with their known values, recursively up to `depth` levels.
-fn expanded(facts: &DataFacts, sum: &SizeSum, depth: usize) -> Option<SizeSum> {
+fn expand_sum(facts: &DataFacts, sum: &SizeSum, depth: usize) -> Option<SizeSum> {
     replace_operands(sum, &mut |operand| {
         let (SizeOperand::Variable(name) | SizeOperand::Sibling(name)) =
             (if let SizeOperand::Extent(array, _) = operand { &**array } else { operand })
@@ -291,9 +292,9 @@ fn expanded(facts: &DataFacts, sum: &SizeSum, depth: usize) -> Option<SizeSum> {
         };
         match (operand, facts.fact(name).map(|fact| &fact.kind)) {
             (SizeOperand::Extent(_, dimension), _) => {
-                expanded(facts, &facts.extent(name, *dimension)?, depth.checked_sub(1)?)
+                expand_sum(facts, &facts.extent(name, *dimension)?, depth.checked_sub(1)?)
             }
-            (_, Some(DataFactKind::Relation(sum))) => expanded(facts, sum, depth.checked_sub(1)?),
+            (_, Some(DataFactKind::Relation(sum))) => expand_sum(facts, sum, depth.checked_sub(1)?),
             _ => Some(SizeSum::atom(operand.clone())),
         }
     })

@@ -14,7 +14,7 @@ pub struct StatedFact {
     /// The text in the configuration.
     pub text: String,
     /// The location in the configuration file, as `path:line`.
-    pub place: String,
+    pub location: String,
     /// The difference of the two sides. Each operand is a [`SizeOperand::Local`] in lower case.
     pub sum: SizeSum,
     /// How the sum compares with 0.
@@ -59,7 +59,7 @@ impl StatedFact {
         if sum.as_constant().is_some() {
             return Err(format!("the fact '{text}' does not depend on any variable"));
         }
-        Ok(StatedFact { text: text.to_owned(), place: origin, sum, relation })
+        Ok(StatedFact { text: text.to_owned(), location: origin, sum, relation })
     }
 }
 

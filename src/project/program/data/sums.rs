@@ -37,7 +37,7 @@ struct SumContext<'c> {
     /// The source text of the object that the formula describes: `g` in `allocate (g%x(g%n))`.
     object: &'c str,
     /// The earliest statement whose expression the evaluation has used.
-    since: StatementId,
+    first_read: StatementId,
     depth: usize,
 }
 
@@ -91,7 +91,7 @@ impl<'t> SumEvaluator<'t> {
     }
 
     /// Returns whether a local variable cannot change from `statement` on.
-    pub(super) fn is_settled(&self, statement: StatementId, symbol: SymbolId) -> bool {
+    pub(super) fn is_unchanged_from(&self, statement: StatementId, symbol: SymbolId) -> bool {
         let variable = self.resolved.symbol(symbol);
         let Some(writes) = self.scan.writes_of(symbol) else { return false };
         let position = self.positions.position(statement);
@@ -106,7 +106,7 @@ impl<'t> SumEvaluator<'t> {
 
     /// Evaluates an expression in terms of module variables and local variables.
     pub(super) fn sum(&self, statement: StatementId, expression: &Expression) -> Option<SizeSum> {
-        self.evaluate(statement, expression, &mut SumContext { object: "", since: statement, depth: 0 })
+        self.evaluate(statement, expression, &mut SumContext { object: "", first_read: statement, depth: 0 })
     }
 
     fn evaluate(&self, id: StatementId, expression: &Expression, context: &mut SumContext<'_>) -> Option<SizeSum> {
@@ -114,7 +114,7 @@ impl<'t> SumEvaluator<'t> {
         // A local variable may be a copy of a constant.
         let constant = |operand: &Expression| {
             let copied = || self.operand(id, as_reference(operand)?, &mut { initial })?.as_constant();
-            self.context(id).constant(operand).or_else(copied)
+            self.context(id).integer_constant(operand).or_else(copied)
         };
         linear_sum(expression, &constant, &mut |summand| self.operand(id, as_reference(summand)?, context))
     }
@@ -138,21 +138,21 @@ impl<'t> SumEvaluator<'t> {
             [] if is_variable && variable.shape.is_none() => None,
             [] if matches!(class, DataClass::Size(_)) && object.iter().all(|part| part.lists.is_empty()) => None,
             [list] if is_variable => match list.items.as_slice() {
-                [subscript] => Some(self.context(id).constant(subscript.expression()?)?),
+                [subscript] => Some(self.context(id).integer_constant(subscript.expression()?)?),
                 _ => return None,
             },
             _ => return None,
         };
-        if !self.is_settled(id, symbol) || self.resolved.has_pointer_component(self.tree, id, reference) {
+        if !self.is_unchanged_from(id, symbol) || self.resolved.has_pointer_component(self.tree, id, reference) {
             return None;
         }
         let name = self.object(id, reference) + self.tree.names.text(last.name.name);
-        let copied = if reference.as_name().is_some() { self.copied(symbol, context) } else { None };
+        let copied = if reference.as_name().is_some() { self.copied_value(symbol, context) } else { None };
         copied.or_else(|| Some(SizeSum::atom(SizeOperand::Local(name, element))))
     }
 
     /// Returns the value of a local variable that is assigned exactly once and is undefined before that assignment.
-    fn copied(&self, symbol: SymbolId, context: &mut SumContext<'_>) -> Option<SizeSum> {
+    fn copied_value(&self, symbol: SymbolId, context: &mut SumContext<'_>) -> Option<SizeSum> {
         let variable = self.resolved.symbol(symbol);
         let [VariableWrite { statement, kind: WriteKind::Assigned(value), .. }] = self.scan.writes_of(symbol)? else {
             return None;
@@ -160,10 +160,10 @@ impl<'t> SumEvaluator<'t> {
         if variable.is_dummy || variable.is_saved || context.depth >= MAX_COPIES {
             return None;
         }
-        let mut inner = SumContext { object: context.object, since: *statement, depth: context.depth + 1 };
+        let mut inner = SumContext { object: context.object, first_read: *statement, depth: context.depth + 1 };
         let sum = self.evaluate(*statement, value, &mut inner)?;
         if sum.as_constant().is_none() {
-            context.since = context.since.min(inner.since);
+            context.first_read = context.first_read.min(inner.first_read);
         }
         Some(sum)
     }
@@ -174,7 +174,7 @@ impl<'t> SumEvaluator<'t> {
         let id = write.statement;
         let object = self.object(id, &write.reference);
         let position = self.positions.position(id);
-        let mut context = SumContext { object: &object, since: id, depth: 0 };
+        let mut context = SumContext { object: &object, first_read: id, depth: 0 };
         let (mut sums, mut stores) = (Vec::new(), Vec::new());
         for expression in expressions {
             let sum =
@@ -182,21 +182,26 @@ impl<'t> SumEvaluator<'t> {
             sums.push(sum.and_then(|sum| {
                 replace_operands(&sum, &mut |operand| {
                     let SizeOperand::Local(..) = operand else { return Some(SizeSum::atom(operand.clone())) };
-                    let (store, sum) = self.stored(write, &position, &object, operand)?;
+                    let (store, sum) = self.stored_size(write, &position, &object, operand)?;
                     stores.push(store);
                     Some(sum)
                 })
             }));
         }
-        let earliest_statement = stores.iter().copied().fold(context.since, Ord::min);
+        let earliest_statement = stores.iter().copied().fold(context.first_read, Ord::min);
         let stores = stores.iter().map(|store| store.raw()).collect();
-        DataFormula { sums, since: self.positions.position(earliest_statement), stores, line: line_of(self.tree, id) }
+        DataFormula {
+            sums,
+            first_read: self.positions.position(earliest_statement),
+            stores,
+            line: line_of(self.tree, id),
+        }
     }
 
     /// Rewrites a local variable as a size in which the same procedure stores it: `n` becomes `f%n` after `f%n = n`.
     /// Also returns that assignment. A size is expressed only in terms of earlier sizes, so that no two sizes define
     /// each other.
-    fn stored(
+    fn stored_size(
         &self,
         write: &VariableWrite<'_>,
         position: &ControlPosition,

@@ -2,7 +2,7 @@
 
 use camfort_syntax::intrinsics::{self, LibraryProcedure, library_procedure};
 
-use super::record::{DummyEffect, OwnEffects};
+use super::record::{DirectEffects, DummyEffect};
 use crate::program::graph::{CallGraph, CallTargets};
 use crate::program::scan::{CalleeForm, PassedArgument};
 use crate::workspace::digest;
@@ -15,25 +15,25 @@ pub(crate) struct LinkedArgument<'a> {
     pub(super) position: usize,
     pub(super) keyword: Option<&'a str>,
     /// The number of arguments of the call.
-    pub(super) count: usize,
+    pub(super) argument_count: usize,
 }
 
 impl<'a> LinkedArgument<'a> {
     /// Looks up the possible callees for an argument of a call in `caller`.
     pub(crate) fn new(graph: &'a CallGraph, caller: usize, argument: &'a PassedArgument) -> Self {
-        let PassedArgument { callee, position, keyword, count } = argument;
+        let PassedArgument { callee, position, keyword, argument_count: count } = argument;
         let targets = graph.targets(caller, *callee);
-        LinkedArgument { targets, position: *position, keyword: keyword.as_deref(), count: *count }
+        LinkedArgument { targets, position: *position, keyword: keyword.as_deref(), argument_count: *count }
     }
 
     /// Returns whether a procedure that is not part of the project may change the argument.
     fn is_changed_by_library(&self, name: &str) -> bool {
         match library_procedure(name) {
-            Some(LibraryProcedure::Changes(positions)) => match self.keyword {
+            Some(LibraryProcedure::ChangesOnly(positions)) => match self.keyword {
                 Some(_) => !positions.is_empty(),
                 None => positions.contains(&self.position),
             },
-            Some(LibraryProcedure::ChangesArguments) => true,
+            Some(LibraryProcedure::ChangesAnyArgument) => true,
             None => intrinsics::function(name).is_none() || intrinsics::subroutine(name).is_some(),
         }
     }
@@ -48,9 +48,9 @@ pub(crate) struct DummyEffects {
 
 impl DummyEffects {
     /// Computes which dummy arguments each procedure may change, by propagating changes from callees to their callers.
-    pub(super) fn solve(graph: &CallGraph, own_effects: &[&OwnEffects]) -> Self {
+    pub(super) fn solve(graph: &CallGraph, own_effects: &[&DirectEffects]) -> Self {
         let without_passed =
-            |dummy: &DummyEffect| DummyEffect { name: dummy.name.clone(), passed: Vec::new(), ..*dummy };
+            |dummy: &DummyEffect| DummyEffect { name: dummy.name.clone(), passed_as: Vec::new(), ..*dummy };
         let procedures = own_effects.iter().enumerate().map(|(node, procedure_effects)| {
             (
                 graph.name(node).to_owned(),
@@ -71,12 +71,12 @@ impl DummyEffects {
     }
 
     /// Marks the dummy arguments of a procedure that its callees change. Returns whether any was newly marked.
-    fn add_changes_by_callees(&mut self, graph: &CallGraph, node: usize, own_effects: &OwnEffects) -> bool {
+    fn add_changes_by_callees(&mut self, graph: &CallGraph, node: usize, own_effects: &DirectEffects) -> bool {
         let mut has_grown = false;
         for (index, dummy) in own_effects.dummies.iter().flatten().enumerate() {
             let is_changed =
                 |argument| self.may_change(LinkedArgument::new(graph, node, argument), !dummy.has_other_type);
-            if dummy.passed.iter().any(is_changed)
+            if dummy.passed_as.iter().any(is_changed)
                 && let Some(dummies) = &mut self.procedures[node].1
             {
                 has_grown |= !std::mem::replace(&mut dummies[index].is_changed, true);
@@ -96,7 +96,7 @@ impl DummyEffects {
     }
 
     /// Returns whether a procedure leaves a dummy argument unchanged.
-    pub(crate) fn keeps_dummy(&self, procedure: usize, name: &str) -> bool {
+    pub(crate) fn preserves_dummy(&self, procedure: usize, name: &str) -> bool {
         self.procedures[procedure].1.iter().flatten().any(|dummy| dummy.name == name && !dummy.is_changed)
     }
 
@@ -130,11 +130,11 @@ impl DummyEffects {
         test: &dyn Fn(&str, &DummyEffect) -> bool,
         test_missing: &dyn Fn(&str) -> bool,
     ) -> bool {
-        let LinkedArgument { targets, position, keyword, count } = argument;
+        let LinkedArgument { targets, position, keyword, argument_count: count } = argument;
         let may_be_procedure =
             |name: &str| targets.form != CalleeForm::ArrayOrFunction || library_procedure(name).is_some();
         if targets.form == CalleeForm::Indirect
-            || targets.missing.iter().any(|name| may_be_procedure(name) && test_missing(name))
+            || targets.missing_names.iter().any(|name| may_be_procedure(name) && test_missing(name))
         {
             return true;
         }

@@ -15,7 +15,7 @@ pub(crate) struct FileEffects {
     pub(super) variables: Vec<ModuleVariable>,
     /// The procedures and main programs, followed by the untimed procedure (a placeholder for code that may run at any
     /// time).
-    pub(super) procedures: Vec<OwnEffects>,
+    pub(super) procedures: Vec<DirectEffects>,
 }
 
 /// The declaration of a module variable of intrinsic type.
@@ -40,7 +40,7 @@ pub(super) enum VariableExposure {
 
 /// The effects of a procedure without those of its callees.
 #[derive(Debug, Default, Serialize, Deserialize)]
-pub(super) struct OwnEffects {
+pub(super) struct DirectEffects {
     /// The effects on the dummy arguments; `None` for a separate module procedure, which does not repeat its interface.
     pub(super) dummies: Option<Vec<DummyEffect>>,
     pub(super) changes: Vec<VariableChange>,
@@ -53,7 +53,7 @@ pub(super) struct VariableChange {
     pub(super) variable: String,
     /// The call argument in which the variable is passed. If set, the variable changes only if the callee changes that
     /// argument.
-    pub(super) passed: Option<PassedArgument>,
+    pub(super) passed_as: Option<PassedArgument>,
 }
 
 /// The effect of a procedure on a dummy argument.
@@ -69,15 +69,15 @@ pub(super) struct DummyEffect {
     pub(super) is_reshaped: bool,
     /// The call arguments in which this dummy argument is passed on. Unless `is_changed` is set, those callees
     /// determine whether it changes.
-    pub(super) passed: Vec<PassedArgument>,
+    pub(super) passed_as: Vec<PassedArgument>,
 }
 
 impl FileEffects {
     /// Lists the module variables of a file, and the effects of its procedures.
     pub(crate) fn collect(scan: &FileScan<'_>) -> Self {
-        let initial_effects = |&unit: &UnitId| OwnEffects { dummies: dummies(scan, unit), changes: Vec::new() };
-        let mut procedures: Vec<OwnEffects> =
-            scan.units.iter().map(initial_effects).chain([OwnEffects::default()]).collect();
+        let initial_effects = |&unit: &UnitId| DirectEffects { dummies: dummies(scan, unit), changes: Vec::new() };
+        let mut procedures: Vec<DirectEffects> =
+            scan.units.iter().map(initial_effects).chain([DirectEffects::default()]).collect();
         let untimed = scan.units.len();
         let mut unresolved: Vec<UnresolvedWrite> = Vec::new();
         let mut seen_changes = FxHashSet::default();
@@ -91,14 +91,14 @@ impl FileEffects {
             };
             let variable = scan.resolved.symbol(symbol);
             let is_timed = !matches!(write.kind, WriteKind::Aliased);
-            let procedure = scan.procedure_of(write.statement).filter(|_| is_timed).unwrap_or(untimed);
-            let argument = followed_argument(variable, write);
+            let procedure = scan.procedure_index(write.statement).filter(|_| is_timed).unwrap_or(untimed);
+            let argument = tracked_argument(variable, write);
             if variable.use_associated
                 && !is_structure(variable)
                 && seen_changes.insert((procedure, symbol, argument))
                 && let Some(variable) = variable_name(scan.tree, scan.resolved, symbol)
             {
-                procedures[procedure].changes.push(VariableChange { variable, passed: argument.cloned() });
+                procedures[procedure].changes.push(VariableChange { variable, passed_as: argument.cloned() });
             }
         }
         let mut seen_writes = FxHashSet::default();
@@ -116,15 +116,16 @@ fn is_declared(variable: &Symbol) -> bool {
 /// write to a component.
 fn unresolved_change(write: &UnresolvedWrite) -> Option<VariableChange> {
     let argument = if let UnresolvedChange::Passed(argument) = &write.change { Some(argument.clone()) } else { None };
-    (!write.name.starts_with('%')).then(|| VariableChange { variable: write.name.clone(), passed: argument })
+    (!write.name.starts_with('%')).then(|| VariableChange { variable: write.name.clone(), passed_as: argument })
 }
 
 /// If a write passes a variable to a procedure, returns that argument, so that the callee's effects can decide whether
 /// the variable changes. Returns `None` for CHARACTER, REAL and COMPLEX arrays, which always count as changed: they
 /// make up most of a program's arguments, and few conditions depend on them.
-fn followed_argument<'w>(variable: &Symbol, write: &'w VariableWrite<'_>) -> Option<&'w PassedArgument> {
+fn tracked_argument<'w>(variable: &Symbol, write: &'w VariableWrite<'_>) -> Option<&'w PassedArgument> {
     let WriteKind::Passed(argument, _) = &write.kind else { return None };
-    (variable.shape.is_none() || variable.type_.is_none_or(|type_| !type_.base.is_data())).then_some(argument)
+    (variable.shape.is_none() || variable.type_.is_none_or(|type_| !type_.base.is_character_or_floating()))
+        .then_some(argument)
 }
 
 /// Returns whether a variable has a derived type. Such a variable may also change through its type-bound procedures and
@@ -164,10 +165,10 @@ fn dummy_effect(scan: &FileScan<'_>, symbol: SymbolId) -> DummyEffect {
         return DummyEffect { is_changed: true, ..dummy };
     };
     for write in writes {
-        match followed_argument(variable, write) {
-            Some(argument) if dummy.passed.contains(argument) => {}
-            Some(argument) => dummy.passed.push(argument.clone()),
-            None => return DummyEffect { is_changed: true, passed: Vec::new(), ..dummy },
+        match tracked_argument(variable, write) {
+            Some(argument) if dummy.passed_as.contains(argument) => {}
+            Some(argument) => dummy.passed_as.push(argument.clone()),
+            None => return DummyEffect { is_changed: true, passed_as: Vec::new(), ..dummy },
         }
     }
     dummy
@@ -207,5 +208,5 @@ fn module_variables(scan: &FileScan<'_>) -> Vec<ModuleVariable> {
 }
 
 fn has_aliases(variable: &Symbol) -> bool {
-    variable.is_target || variable.is_pointer || variable.is_volatile || variable.equivalenced || variable.in_common
+    variable.is_target || variable.is_pointer || variable.is_volatile || variable.is_equivalenced || variable.in_common
 }

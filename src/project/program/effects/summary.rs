@@ -6,7 +6,7 @@ use fixedbitset::FixedBitSet;
 use rustc_hash::FxHashMap;
 
 use super::arguments::{DummyEffects, LinkedArgument};
-use super::record::{FileEffects, OwnEffects, VariableExposure};
+use super::record::{DirectEffects, FileEffects, VariableExposure};
 use crate::program::calls::{CallForm, CallResolution, CallSite, qualified_name};
 use crate::program::graph::{CallGraph, CallTargets};
 use crate::program::scan::{CalleeForm, CalleeName};
@@ -14,7 +14,7 @@ use crate::workspace::digest;
 
 /// A module variable whose changes are tracked. Variables of the same name in modules of the same name count as one.
 #[derive(Clone, Copy, Debug)]
-struct FollowedVariable {
+struct TrackedModuleVariable {
     /// The variable's index in the bit sets of variables.
     index: usize,
     exposure: VariableExposure,
@@ -35,21 +35,21 @@ struct ComponentChanges {
 pub struct ProgramEffects {
     pub(in crate::program) graph: CallGraph,
     pub(in crate::program) dummies: DummyEffects,
-    variables: FxHashMap<String, FollowedVariable>,
+    variables: FxHashMap<String, TrackedModuleVariable>,
     components: Vec<ComponentChanges>,
     /// The index in `components` of each procedure.
-    component_of: Vec<usize>,
+    component_by_procedure: Vec<usize>,
     /// The variables that may change at any time.
-    untimed: FixedBitSet,
+    untimed_variables: FixedBitSet,
 }
 
 impl ProgramEffects {
     /// Combines the effects of all files, which must be in the same order as in the graph.
     pub(in crate::program) fn solve(graph: CallGraph, files: &[&FileEffects]) -> Self {
-        let own_effects: Vec<&OwnEffects> = files.iter().flat_map(|file| &file.procedures).collect();
+        let own_effects: Vec<&DirectEffects> = files.iter().flat_map(|file| &file.procedures).collect();
         let dummies = DummyEffects::solve(&graph, &own_effects);
         let mut effects =
-            ProgramEffects { graph, dummies, component_of: vec![0; own_effects.len()], ..Self::default() };
+            ProgramEffects { graph, dummies, component_by_procedure: vec![0; own_effects.len()], ..Self::default() };
         let mut by_name: FxHashMap<&str, Vec<&str>> = FxHashMap::default();
         for declared in files.iter().flat_map(|file| &file.variables) {
             let (index, exposure, is_integer) = (effects.variables.len(), declared.exposure, declared.is_integer);
@@ -58,21 +58,21 @@ impl ProgramEffects {
                     .entry(&declared.name[name.rfind(':').map_or(0, |position| position + 1)..])
                     .or_default()
                     .push(&declared.name);
-                FollowedVariable { index, exposure, is_integer }
+                TrackedModuleVariable { index, exposure, is_integer }
             });
             variable.exposure = variable.exposure.max(exposure);
             variable.is_integer &= is_integer;
         }
         for (index, members) in effects.graph.components().iter().enumerate() {
-            members.iter().for_each(|&node| effects.component_of[node] = index);
+            members.iter().for_each(|&node| effects.component_by_procedure[node] = index);
             let mut changes = ComponentChanges::default();
             for &node in members {
-                effects.add_own_changes(node, own_effects[node], &by_name, &mut changes);
+                effects.add_direct_changes(node, own_effects[node], &by_name, &mut changes);
                 // The component itself is not in the list yet.
                 for callee in effects
                     .graph
                     .callees(node)
-                    .filter_map(|callee| effects.components.get(effects.component_of[callee]))
+                    .filter_map(|callee| effects.components.get(effects.component_by_procedure[callee]))
                 {
                     changes.variables.union_with(&callee.variables);
                     changes.leaves_project |= callee.leaves_project;
@@ -81,24 +81,24 @@ impl ProgramEffects {
             effects.components.push(changes);
         }
         for &node in effects.graph.untimed_procedures() {
-            effects.untimed.union_with(&effects.components[effects.component_of[node]].variables);
+            effects.untimed_variables.union_with(&effects.components[effects.component_by_procedure[node]].variables);
         }
         effects
     }
 
     /// Adds the changes that a procedure makes directly. `by_name` maps each unqualified name to the module variables
     /// with that name.
-    fn add_own_changes(
+    fn add_direct_changes(
         &self,
         node: usize,
-        own_effects: &OwnEffects,
+        own_effects: &DirectEffects,
         by_name: &FxHashMap<&str, Vec<&str>>,
         changes: &mut ComponentChanges,
     ) {
         changes.leaves_project |= self.graph.leaves_project(node);
         for change in &own_effects.changes {
-            let argument = change.passed.as_ref().map(|argument| LinkedArgument::new(&self.graph, node, argument));
-            let names = self.graph.meanings(&change.variable).into_iter();
+            let argument = change.passed_as.as_ref().map(|argument| LinkedArgument::new(&self.graph, node, argument));
+            let names = self.graph.resolve_aliases(&change.variable).into_iter();
             let candidates = names.filter_map(|name| by_name.get(name)).flatten().copied();
             for variable in candidates.chain([change.variable.as_str()]).filter_map(|name| self.variables.get(name)) {
                 if argument.is_none_or(|argument| self.dummies.may_change(argument, variable.is_integer)) {
@@ -112,44 +112,49 @@ impl ProgramEffects {
     pub(in crate::program) fn add_digests(&self, digests: &mut FactDigests) {
         let is_open = self.graph.untimed_procedures().iter().any(|&node| self.leaves_project(node));
         let mut names = vec![0; self.variables.len()];
-        for (name, &FollowedVariable { index, exposure, .. }) in &self.variables {
+        for (name, &TrackedModuleVariable { index, exposure, .. }) in &self.variables {
             names[index] = digest(name);
-            digests.add(FactKey::new(FactKind::Variable, name), &(exposure, self.untimed.contains(index), is_open));
+            digests.add(
+                FactKey::new(FactKind::Variable, name),
+                &(exposure, self.untimed_variables.contains(index), is_open),
+            );
         }
         let changed = |changes: &ComponentChanges| {
-            changes.variables.difference(&self.untimed).map(|index| names[index]).fold(0, u128::wrapping_add)
+            changes.variables.difference(&self.untimed_variables).map(|index| names[index]).fold(0, u128::wrapping_add)
         };
         let changed: Vec<u128> = self.components.iter().map(changed).collect();
         let describe = |node: usize| {
-            digest(&(changed[self.component_of[node]], self.leaves_project(node), self.dummies.digest(node)))
+            digest(&(changed[self.component_by_procedure[node]], self.leaves_project(node), self.dummies.digest(node)))
         };
         self.graph.add_digests(digests, &describe);
     }
 
     /// Returns whether a procedure or one of its callees may call code outside the project.
     pub(in crate::program) fn leaves_project(&self, procedure: usize) -> bool {
-        self.components[self.component_of[procedure]].leaves_project
+        self.components[self.component_by_procedure[procedure]].leaves_project
     }
 
     /// Returns whether any of `procedures` may change a variable. If `is_open` is set, procedures outside the project
     /// count too.
     fn may_change(&self, variable: &str, procedures: &[usize], is_open: bool) -> bool {
         FactKey::new(FactKind::Variable, variable).record();
-        let Some(&FollowedVariable { index, exposure, .. }) = self.variables.get(variable) else { return true };
+        let Some(&TrackedModuleVariable { index, exposure, .. }) = self.variables.get(variable) else { return true };
         let is_exposed = match exposure {
             VariableExposure::Module => false,
             VariableExposure::Public => is_open || procedures.iter().any(|&node| self.leaves_project(node)),
             VariableExposure::Aliased => true,
         };
         is_exposed
-            || self.untimed.contains(index)
-            || procedures.iter().any(|&node| self.components[self.component_of[node]].variables.contains(index))
+            || self.untimed_variables.contains(index)
+            || procedures
+                .iter()
+                .any(|&node| self.components[self.component_by_procedure[node]].variables.contains(index))
     }
 
     /// Returns whether the variable `module::name` keeps its value during every call of every procedure named
     /// `procedure`.
     pub fn is_fixed_in(&self, variable: &str, procedure: &str) -> bool {
-        let procedures = self.graph.named(procedure);
+        let procedures = self.graph.procedures_named(procedure);
         !procedures.is_empty() && !self.may_change(variable, procedures, false)
     }
 
@@ -160,7 +165,7 @@ impl ProgramEffects {
     }
 
     /// Returns the side effects of a call. `procedures` are the procedures of the file that contains the call.
-    pub fn of_call(&self, procedures: &FileProcedures<'_>, site: &CallSite<'_>) -> CallChanges<'_> {
+    pub fn call_changes(&self, procedures: &FileProcedures<'_>, site: &CallSite<'_>) -> CallChanges<'_> {
         let names = site.candidates().into_iter().map(|location| Some(qualified_name(procedures, location?)));
         let resolved: Option<Vec<String>> = names.collect();
         let is_complete = resolved.is_some() || matches!(site.resolution, CallResolution::Library(_));
@@ -176,7 +181,7 @@ impl ProgramEffects {
         };
         let callee = CalleeName { name: site.name.to_owned(), form, resolved: resolved.unwrap_or_default() };
         let targets = self.graph.find_targets(&callee);
-        CallChanges { effects: self, is_open: !is_complete || targets.leaves_project(), targets }
+        CallChanges { effects: self, may_leave_project: !is_complete || targets.leaves_project(), targets }
     }
 }
 
@@ -186,21 +191,22 @@ pub struct CallChanges<'p> {
     effects: &'p ProgramEffects,
     targets: CallTargets,
     /// Whether the call may invoke a procedure outside the project.
-    is_open: bool,
+    may_leave_project: bool,
 }
 
 impl CallChanges<'_> {
     /// Returns whether the call may change the variable `module::name`, other than as an argument. Returns `true` if
     /// `variable` is not a tracked module variable.
     pub fn may_change(&self, variable: &str) -> bool {
-        self.effects.may_change(variable, &self.targets.procedures, self.is_open)
+        self.effects.may_change(variable, &self.targets.procedures, self.may_leave_project)
     }
 
     /// Returns whether the call may change one of its arguments, which is given by its index in `site`.
     pub fn may_change_argument(&self, site: &CallSite<'_>, position: usize) -> bool {
         let argument = &site.arguments[position];
         let count = site.arguments.iter().filter(|argument| !argument.is_object).count();
-        let linked = LinkedArgument { targets: &self.targets, position, keyword: argument.keyword, count };
-        self.is_open || argument.is_object || self.effects.dummies.may_change(linked, false)
+        let linked =
+            LinkedArgument { targets: &self.targets, position, keyword: argument.keyword, argument_count: count };
+        self.may_leave_project || argument.is_object || self.effects.dummies.may_change(linked, false)
     }
 }

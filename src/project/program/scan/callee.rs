@@ -69,5 +69,5 @@ pub(crate) struct PassedArgument {
     pub position: usize,
     pub keyword: Option<String>,
     /// The number of arguments of the call.
-    pub count: usize,
+    pub argument_count: usize,
 }

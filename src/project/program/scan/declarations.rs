@@ -42,11 +42,11 @@ pub fn data_values(set: &DataSet) -> Vec<(Identifier, &Expression)> {
 #[derive(Default)]
 pub(super) struct DeclaredAliases {
     /// Pairs of an alias and a name that it may stand for. Aliases are generic names, bindings and renames.
-    pub named: Vec<(String, String)>,
+    pub pairs: Vec<(String, String)>,
     /// The procedures that have a binding or a generic interface of their own name.
-    pub own: Vec<String>,
+    pub self_aliased: Vec<String>,
     /// The procedures that are called without being named: final procedures, defined operations and assignments.
-    pub implicit: Vec<String>,
+    pub implicitly_called: Vec<String>,
 }
 
 impl DeclaredAliases {
@@ -55,9 +55,9 @@ impl DeclaredAliases {
     pub(super) fn add(&mut self, tree: &Tree) {
         let text = |name: Name| tree.names.text(name).to_owned();
         let mut add = |alias: Option<Name>, target: Name| match alias {
-            Some(alias) if alias == target => self.own.push(text(target)),
-            Some(alias) => self.named.push((text(alias), text(target))),
-            None => self.implicit.push(text(target)),
+            Some(alias) if alias == target => self.self_aliased.push(text(target)),
+            Some(alias) => self.pairs.push((text(alias), text(target))),
+            None => self.implicitly_called.push(text(target)),
         };
         let name_of = |spec: &GenericSpec| if let GenericSpec::Name(name) = spec { Some(name.name) } else { None };
         let enclosing_generic = |id: StatementId| {

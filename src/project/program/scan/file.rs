@@ -23,7 +23,7 @@ pub(crate) struct ScannedText<'t> {
     /// Pairs of an alias and a name that it may stand for. Aliases are generic names, bindings and renames.
     pub aliases: Vec<(String, String)>,
     /// The procedures that have a binding or a generic interface of their own name.
-    pub own_aliases: Vec<String>,
+    pub self_aliased: Vec<String>,
 }
 
 impl<'t> ScannedText<'t> {
@@ -34,11 +34,20 @@ impl<'t> ScannedText<'t> {
         let inactive = inactive_tree(tree);
         let mut aliases = DeclaredAliases::default();
         [tree].into_iter().chain(&inactive).for_each(|tree| aliases.add(tree));
-        let hidden = HiddenAccesses::new(tree, inactive.as_ref(), aliases.implicit, &mut callees);
+        let hidden = HiddenAccesses::new(tree, inactive.as_ref(), aliases.implicitly_called, &mut callees);
         let is_hidden = |name: &str| inactive.as_ref().is_some_and(|inactive| inactive.names.get(name).is_some());
         let FileWrites { writes, mentions, .. } = FileWrites::new(tree, Some(calls), &mut callees, &is_hidden);
-        let (aliases, own_aliases) = (aliases.named, aliases.own);
-        ScannedText { tree, resolved, callees: callees.names, writes, mentions, hidden, aliases, own_aliases }
+        let (aliases, own_aliases) = (aliases.pairs, aliases.self_aliased);
+        ScannedText {
+            tree,
+            resolved,
+            callees: callees.names,
+            writes,
+            mentions,
+            hidden,
+            aliases,
+            self_aliased: own_aliases,
+        }
     }
 
     /// Returns the callee with the given id.
@@ -92,7 +101,7 @@ impl<'t> FileScan<'t> {
     }
 
     /// Returns the index in [`Self::units`] of the procedure that contains a statement.
-    pub(crate) fn procedure_of(&self, statement: StatementId) -> Option<usize> {
+    pub(crate) fn procedure_index(&self, statement: StatementId) -> Option<usize> {
         self.units.binary_search(&self.tree.unit_of[statement]?).ok()
     }
 
@@ -151,7 +160,7 @@ impl<'t> FileScan<'t> {
         if variable.is_dummy && variable.intent == Some(Intent::In) && !variable.is_pointer {
             return Some(&[]);
         }
-        let is_shared = variable.in_common || variable.equivalenced || variable.is_volatile || variable.is_doubtful;
+        let is_shared = variable.in_common || variable.is_equivalenced || variable.is_volatile || variable.is_doubtful;
         let is_known =
             !is_shared && !variable.use_associated && !self.hidden_names.contains(self.tree.names.text(variable.name));
         is_known.then(|| self.local_writes.get(&symbol).map_or(&[][..], Vec::as_slice))

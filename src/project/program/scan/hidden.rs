@@ -95,8 +95,10 @@ impl HiddenAccesses {
             {
                 callee_names.push(tree.names.text(name).to_owned());
             }
-            let kind = statement.kind.executed();
-            if !tree.hides(id) && !matches!(kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_)) {
+            let kind = statement.kind.executed_statement();
+            if !tree.is_fypp_generated(id)
+                && !matches!(kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_))
+            {
                 continue;
             }
             let text = tree.source.texts.bytes(statement.span).to_ascii_lowercase();
@@ -114,7 +116,7 @@ impl HiddenAccesses {
 pub(super) fn inactive_tree(tree: &Tree) -> Option<Tree> {
     let source = &tree.source;
     let mut text = Vec::new();
-    for &span in &source.inactive {
+    for &span in &source.inactive_spans {
         let mut is_continued_directive = false;
         for line in source.texts.bytes(span).split(|&byte| byte == b'\n') {
             let trimmed = line.trim_ascii();

@@ -67,21 +67,21 @@ impl<'s, 't> FileWrites<'s, 't> {
     ) -> Self {
         let mut collector = FileWrites { tree, calls, callees, writes: Vec::new(), mentions: Vec::new() };
         for (id, statement) in tree.statements.iter_enumerated() {
-            let kind = statement.kind.executed();
+            let kind = statement.kind.executed_statement();
             walk_references(&tree.names, &statement.kind, &mut |reference, access| {
-                collector.reference(id, kind, reference, access);
+                collector.record_reference(id, kind, reference, access);
             });
             match kind {
                 StatementKind::PointerAssignment { value, .. } => {
-                    collector.write_expression(id, value, WriteKind::Aliased)
+                    collector.record_expression_write(id, value, WriteKind::Aliased)
                 }
-                StatementKind::Assign(_, variable) => collector.write_name(id, *variable, WriteKind::Defined),
+                StatementKind::Assign(_, variable) => collector.record_name_write(id, *variable, WriteKind::Defined),
                 StatementKind::InputOutput(_) => walk_expressions(&tree.names, kind, &mut |item| {
                     if let ExpressionKind::ImpliedDo(implied) = &item.kind {
-                        collector.write_name(id, implied.variable, WriteKind::Defined);
+                        collector.record_name_write(id, implied.variable, WriteKind::Defined);
                     }
                 }),
-                declarative!() => collector.declaration(id, kind, is_hidden),
+                declarative!() => collector.record_declaration(id, kind, is_hidden),
                 // These change only the references that have been visited.
                 StatementKind::Assignment { .. }
                 | StatementKind::Call { .. }
@@ -108,12 +108,12 @@ impl<'s, 't> FileWrites<'s, 't> {
     }
 
     /// Records the variables that may change because they appear in a NAMELIST or DATA statement.
-    fn declaration(&mut self, id: StatementId, kind: &'t StatementKind, is_hidden: &dyn Fn(&str) -> bool) {
+    fn record_declaration(&mut self, id: StatementId, kind: &'t StatementKind, is_hidden: &dyn Fn(&str) -> bool) {
         if let StatementKind::Namelist(groups) = kind {
-            groups.iter().for_each(|group| self.namelist(id, group, is_hidden));
+            groups.iter().for_each(|group| self.record_namelist(id, group, is_hidden));
         } else if let StatementKind::Data(sets) = kind {
             let untracked_objects = sets.iter().filter(|set| data_values(set).is_empty()).flat_map(|set| &set.objects);
-            untracked_objects.for_each(|object| self.write_expression(id, object, WriteKind::Aliased));
+            untracked_objects.for_each(|object| self.record_expression_write(id, object, WriteKind::Aliased));
         }
     }
 
@@ -126,17 +126,23 @@ impl<'s, 't> FileWrites<'s, 't> {
         type_.is_some_and(|type_| type_.base == BaseType::Character)
     }
 
-    fn write_name(&mut self, statement: StatementId, name: Identifier, kind: WriteKind<'t>) {
-        self.writes.push(VariableWrite { statement, reference: Cow::Owned(Reference::of_name(name)), kind });
+    fn record_name_write(&mut self, statement: StatementId, name: Identifier, kind: WriteKind<'t>) {
+        self.writes.push(VariableWrite { statement, reference: Cow::Owned(Reference::from_name(name)), kind });
     }
 
-    fn write_expression(&mut self, statement: StatementId, expression: &'t Expression, kind: WriteKind<'t>) {
+    fn record_expression_write(&mut self, statement: StatementId, expression: &'t Expression, kind: WriteKind<'t>) {
         if let ExpressionKind::Reference(reference) = &expression.kind {
             self.writes.push(VariableWrite { statement, reference: Cow::Borrowed(reference), kind });
         }
     }
 
-    fn reference(&mut self, id: StatementId, statement: &'t StatementKind, reference: &'t Reference, access: Access) {
+    fn record_reference(
+        &mut self,
+        id: StatementId,
+        statement: &'t StatementKind,
+        reference: &'t Reference,
+        access: Access,
+    ) {
         let kind = match (access, statement) {
             (Access::Assigned, StatementKind::Assignment { value, .. }) => WriteKind::Assigned(value),
             (Access::PointerAssigned, StatementKind::PointerAssignment { value, .. }) if is_null(self.tree, value) => {
@@ -155,9 +161,9 @@ impl<'s, 't> FileWrites<'s, 't> {
             (Access::Equivalenced, _) => WriteKind::Aliased,
             // With resolved names, a write to the associate name counts as a write to the selector.
             (Access::Selector, _) if self.resolved().is_none() => WriteKind::Aliased,
-            (Access::Called, _) => return self.call(id, reference, true),
+            (Access::Called, _) => return self.record_call(id, reference, true),
             (Access::Read | Access::Output | Access::Argument | Access::Selector | Access::OutputUnit, _) => {
-                return self.call(id, reference, false);
+                return self.record_call(id, reference, false);
             }
             (
                 Access::Index | Access::Initialized | Access::Listed | Access::Bound | Access::Declared | Access::Named,
@@ -170,7 +176,7 @@ impl<'s, 't> FileWrites<'s, 't> {
     }
 
     /// Records a reference if it may refer to a procedure, and the arguments that the procedure may change.
-    fn call(&mut self, id: StatementId, reference: &'t Reference, is_call: bool) {
+    fn record_call(&mut self, id: StatementId, reference: &'t Reference, is_call: bool) {
         let Some(last) = reference.parts.last() else { return };
         let symbol = self
             .resolved()
@@ -186,7 +192,7 @@ impl<'s, 't> FileWrites<'s, 't> {
         }
         let class = self.resolved().and_then(|resolved| resolved.classify(self.tree, id, reference).last().copied());
         let form = match class {
-            Some(PartClass::Intrinsic) => return self.intrinsic(id, reference, is_call),
+            Some(PartClass::Intrinsic) => return self.record_intrinsic(id, reference, is_call),
             Some(PartClass::Function | PartClass::StructureConstructor | PartClass::Unknown) => {
                 direct_form(reference, symbol)
             }
@@ -197,10 +203,10 @@ impl<'s, 't> FileWrites<'s, 't> {
         let resolved = self.calls.and_then(|calls| calls.callees(id, reference)).unwrap_or_default();
         let callee = self.callees.intern(CalleeName { name: name.to_owned(), form, resolved });
         self.mentions.push(ProcedureMention { statement: id, reference, callee, is_called: true });
-        self.arguments(id, reference, callee, symbol);
+        self.record_arguments(id, reference, callee, symbol);
     }
 
-    fn arguments(&mut self, id: StatementId, call: &'t Reference, callee: CalleeId, symbol: Option<&'t Symbol>) {
+    fn record_arguments(&mut self, id: StatementId, call: &'t Reference, callee: CalleeId, symbol: Option<&'t Symbol>) {
         let names = &self.tree.names;
         let form = self.callees.names[callee.index()].form;
         if symbol.is_some_and(|symbol| matches!(symbol.kind, SymbolKind::DerivedType)) {
@@ -215,9 +221,9 @@ impl<'s, 't> FileWrites<'s, 't> {
         });
         let count = call.arguments().count();
         for (position, argument) in call.arguments().enumerate() {
-            let Some(actual) = argument.expression().map(by_reference) else { continue };
+            let Some(actual) = argument.expression().map(strip_by_reference) else { continue };
             let dummy = interface.and_then(|interface| interface.dummy_for(argument, position, names));
-            let properties = dummy.map(|dummy| dummy.properties);
+            let properties = dummy.map(|dummy| dummy.attributes);
             let is_input = properties.is_some_and(|properties| {
                 properties.value || properties.intent == Some(Intent::In) && !properties.pointer
             });
@@ -227,22 +233,26 @@ impl<'s, 't> FileWrites<'s, 't> {
             let passed_argument = PassedArgument {
                 callee,
                 position,
-                count,
+                argument_count: count,
                 keyword: argument.keyword.map(|keyword| names.text(keyword.name).to_owned()),
             };
             let may_reshape =
                 properties.map_or(!is_implicit, |properties| properties.allocatable || properties.pointer);
-            self.write_expression(id, actual, WriteKind::Passed(passed_argument, may_reshape));
+            self.record_expression_write(id, actual, WriteKind::Passed(passed_argument, may_reshape));
         }
     }
 
-    fn intrinsic(&mut self, id: StatementId, reference: &'t Reference, is_call: bool) {
+    fn record_intrinsic(&mut self, id: StatementId, reference: &'t Reference, is_call: bool) {
         let names = &self.tree.names;
         let name = reference.parts.first().map_or("", |part| names.text(part.name.name));
         let row = if is_call { intrinsics::subroutine(name) } else { None }.or_else(|| intrinsics::procedure(name));
         for (position, argument) in reference.arguments().enumerate() {
             let dummy = row.and_then(|row| {
-                row.arguments.get(argument.dummy(position, row.arguments.iter().map(|dummy| dummy.name), names)?)
+                row.arguments.get(argument.dummy_index(
+                    position,
+                    row.arguments.iter().map(|dummy| dummy.name),
+                    names,
+                )?)
             });
             let kind = match name {
                 "loc" | "c_loc" => WriteKind::Aliased,
@@ -251,14 +261,14 @@ impl<'s, 't> FileWrites<'s, 't> {
                 _ => continue,
             };
             if let Some(actual) = argument.expression() {
-                self.write_expression(id, actual, kind);
+                self.record_expression_write(id, actual, kind);
             }
         }
     }
 
     /// Records the members of a namelist group as defined by each READ of the group. If the group can be read outside
     /// the statements of its own unit, the members may change at any time.
-    fn namelist(&mut self, id: StatementId, group: &'t NamedGroup, is_hidden: &dyn Fn(&str) -> bool) {
+    fn record_namelist(&mut self, id: StatementId, group: &'t NamedGroup, is_hidden: &dyn Fn(&str) -> bool) {
         let tree = self.tree;
         let unit = tree.unit_of[id].map(|unit| &tree.units[unit]).filter(|unit| {
             self.resolved().is_some()
@@ -266,18 +276,22 @@ impl<'s, 't> FileWrites<'s, 't> {
                 && !matches!(unit.kind, UnitKind::Module | UnitKind::Submodule)
         });
         let (Some(unit), Some(name)) = (unit, group.name.filter(|name| !is_hidden(tree.names.text(name.name)))) else {
-            return group.entities.iter().for_each(|member| self.write_name(id, member.name, WriteKind::Aliased));
+            return group
+                .entities
+                .iter()
+                .for_each(|member| self.record_name_write(id, member.name, WriteKind::Aliased));
         };
         for read in (id.raw()..=unit.last.raw()).map(StatementId::from_raw) {
-            if matches!(tree.statements[read].kind.executed(), StatementKind::InputOutput(io) if reads(io, name.name)) {
-                group.entities.iter().for_each(|member| self.write_name(read, member.name, WriteKind::Defined));
+            if matches!(tree.statements[read].kind.executed_statement(), StatementKind::InputOutput(io) if reads_namelist(io, name.name))
+            {
+                group.entities.iter().for_each(|member| self.record_name_write(read, member.name, WriteKind::Defined));
             }
         }
     }
 }
 
 /// Returns whether an input statement names a namelist group.
-fn reads(transfer: &InputOutput, group: Name) -> bool {
+fn reads_namelist(transfer: &InputOutput, group: Name) -> bool {
     let is_group = |value: &Expression| {
         let ExpressionKind::Reference(reference) = &value.kind else { return false };
         reference.as_name().is_some_and(|name| name.name == group)
@@ -286,7 +300,7 @@ fn reads(transfer: &InputOutput, group: Name) -> bool {
 }
 
 /// Returns the operand of `%ref` or `%loc`, or else the expression itself.
-fn by_reference(actual: &Expression) -> &Expression {
+fn strip_by_reference(actual: &Expression) -> &Expression {
     if let ExpressionKind::PercentFunction(_, inner) = &actual.kind { inner } else { actual }
 }
 

@@ -25,7 +25,7 @@ impl CompilerOptions {
     /// Reads the arguments of a compiler that runs in `directory`. Unknown options are ignored.
     pub(crate) fn parse(arguments: &[String], directory: &Path) -> Self {
         let mut options = CompilerOptions::default();
-        let path = |text: &str| paths::real(&directory.join(text));
+        let path = |text: &str| paths::canonical(&directory.join(text));
         let mut arguments = arguments.iter().map(String::as_str).peekable();
         while let Some(argument) = arguments.next() {
             let next = arguments.peek().copied().unwrap_or_default();

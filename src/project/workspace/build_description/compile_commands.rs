@@ -63,8 +63,8 @@ pub(super) fn parse(path: &Path, bytes: &[u8]) -> anyhow::Result<Vec<(PathBuf, C
         let directory = path.parent().unwrap_or(Path::new("")).join(directory);
         let arguments = arguments.or_else(|| command.as_deref().map(split_command)).unwrap_or_default();
         let mut options = CompilerOptions::parse(&arguments, &directory);
-        options.output = options.output.or_else(|| output.map(|output| paths::real(&directory.join(output))));
-        (paths::real(&directory.join(file)), options)
+        options.output = options.output.or_else(|| output.map(|output| paths::canonical(&directory.join(output))));
+        (paths::canonical(&directory.join(file)), options)
     };
     Ok(entries.into_iter().map(read).collect())
 }

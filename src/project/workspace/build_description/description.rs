@@ -4,7 +4,7 @@ use std::hash::{Hash, Hasher};
 use std::path::{Path, PathBuf};
 
 use anyhow::anyhow;
-use camfort_diagnostics::counts::grouped;
+use camfort_diagnostics::counts::with_thousands_separators;
 use camfort_diagnostics::paths;
 use camfort_semantics::names::BuildTarget;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -50,7 +50,7 @@ impl BuildDescription {
     ///
     /// When the file can't be read or is malformed.
     pub fn add_database(&mut self, path: &Path) -> anyhow::Result<()> {
-        let unreadable = |error| anyhow!("cannot read '{}': {}", path.display(), discovery::reason(&error));
+        let unreadable = |error| anyhow!("cannot read '{}': {}", path.display(), discovery::error_text(&error));
         let mut missing = 0;
         for (file, options) in compile_commands::parse(path, &files::read(path).map_err(unreadable)?)? {
             if file.is_file() {
@@ -61,7 +61,11 @@ impl BuildDescription {
         }
         if missing > 0 {
             let entries = if missing == 1 { "entry for a missing file" } else { "entries for missing files" };
-            self.warnings.push(format!("'{}': skipped {} {entries}", path.display(), grouped(missing)));
+            self.warnings.push(format!(
+                "'{}': skipped {} {entries}",
+                path.display(),
+                with_thousands_separators(missing)
+            ));
         }
         self.databases.push(path.to_path_buf());
         Ok(())
@@ -70,10 +74,10 @@ impl BuildDescription {
     /// Adds the options in an `fpm.toml`. A malformed manifest is skipped, with a warning if it seems to set macros.
     pub fn add_manifest(&mut self, path: &Path) {
         let Ok(text) = files::read_text(path) else { return };
-        let directory = paths::real(paths::resolved(path).parent().unwrap_or(path));
+        let directory = paths::canonical(paths::normalised(path).parent().unwrap_or(path));
         match fpm::parse(&directory, &text) {
             Some((options, sources)) => {
-                self.source_directories.extend(sources.iter().map(|source| paths::real(source)));
+                self.source_directories.extend(sources.iter().map(|source| paths::canonical(source)));
                 self.packages.push((directory, options));
             }
             None if text.contains("macros") => {
@@ -98,7 +102,7 @@ impl BuildDescription {
         if self.compilations.is_empty() && self.packages.is_empty() {
             return None;
         }
-        let file = paths::real(file);
+        let file = paths::canonical(file);
         let packages = self.packages.iter().filter(|(directory, _)| file.starts_with(directory));
         let package = packages.max_by_key(|(directory, _)| directory.as_os_str().len()).map(|(_, options)| options);
         self.compilations.get(&file).and_then(|compilations| compilations.first()).or(package)
@@ -106,14 +110,14 @@ impl BuildDescription {
 
     /// Returns the files that no target builds. A description that omits most files is taken to be incomplete, and then
     /// the result is empty.
-    pub(crate) fn omitted<'f>(&self, files: &[&'f Path]) -> FxHashSet<&'f Path> {
+    pub(crate) fn unbuilt_files<'f>(&self, files: &[&'f Path]) -> FxHashSet<&'f Path> {
         if self.compilations.is_empty() && self.packages.is_empty() {
             return FxHashSet::default();
         }
         // A build may compile a preprocessed copy, in another directory and with another extension.
         let stems: FxHashSet<_> = self.compilations.keys().map(|file| file.file_stem()).collect();
         let is_in_package = |file: PathBuf| self.source_directories.iter().any(|directory| file.starts_with(directory));
-        let is_omitted = |file: &&Path| !stems.contains(&file.file_stem()) && !is_in_package(paths::real(file));
+        let is_omitted = |file: &&Path| !stems.contains(&file.file_stem()) && !is_in_package(paths::canonical(file));
         let omitted: FxHashSet<&Path> = files.iter().copied().filter(is_omitted).collect();
         if 2 * omitted.len() <= files.len() { omitted } else { FxHashSet::default() }
     }
@@ -123,7 +127,7 @@ impl BuildDescription {
         if self.compilations.is_empty() {
             return None;
         }
-        let compilations = self.compilations.get(&paths::real(file))?;
+        let compilations = self.compilations.get(&paths::canonical(file))?;
         let output_directories = |options: &CompilerOptions| {
             [options.output.as_deref().and_then(target_directory), options.module_directory.clone()]
                 .into_iter()
@@ -131,8 +135,8 @@ impl BuildDescription {
         };
         let first = compilations.first()?;
         Some(BuildTarget {
-            written: compilations.iter().flat_map(output_directories).collect(),
-            searched: output_directories(first).chain(first.include_directories.iter().cloned()).collect(),
+            output_directories: compilations.iter().flat_map(output_directories).collect(),
+            search_directories: output_directories(first).chain(first.include_directories.iter().cloned()).collect(),
         })
     }
 }

@@ -88,7 +88,7 @@ pub(super) struct StoredValue {
 pub(super) struct Database {
     connection: Connection,
     /// The maximum size of the file, in bytes.
-    limit: i64,
+    max_bytes: i64,
 }
 
 impl Database {
@@ -107,7 +107,7 @@ impl Database {
         connection.busy_timeout(LOCK_TIMEOUT)?;
         connection.execute_batch(SETTINGS)?;
         connection.execute_batch(SCHEMA)?;
-        Ok(Database { connection, limit })
+        Ok(Database { connection, max_bytes: limit })
     }
 
     /// Removes the database from a directory. Returns the number of bytes removed.
@@ -118,7 +118,7 @@ impl Database {
     /// Returns the value that is stored under a key.
     pub(super) fn get(&self, key: u128) -> Result<Option<StoredValue>, DatabaseError> {
         let value = self.connection.prepare_cached(SELECT)?.query_row([key.to_be_bytes()], |row| {
-            Ok(StoredValue { bytes: row.get(0)?, needs_renewal: row.get::<_, i64>(1)? > self.limit / 2 })
+            Ok(StoredValue { bytes: row.get(0)?, needs_renewal: row.get::<_, i64>(1)? > self.max_bytes / 2 })
         });
         Ok(value.optional()?)
     }
@@ -126,7 +126,7 @@ impl Database {
     /// Stores values under their keys in one transaction, unless they alone would exceed the limit. Old entries are
     /// evicted first, so that the new ones reuse their pages and the file does not grow beyond its limit.
     pub(super) fn put_all(&mut self, entries: &FxHashMap<u128, Vec<u8>>) -> Result<(), DatabaseError> {
-        let kept_bytes = self.limit - entries.values().map(|value| disk_bytes(value)).sum::<i64>();
+        let kept_bytes = self.max_bytes - entries.values().map(|value| disk_bytes(value)).sum::<i64>();
         if kept_bytes < 0 {
             return Ok(());
         }

@@ -20,9 +20,9 @@ use crate::workspace::roots::SourceRoots;
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 struct FileState {
     /// The hash of the file's text.
-    text: u128,
+    text_digest: u128,
     /// A hash of the path to which symbolic links lead, and of whether the file may be included.
-    location: u128,
+    location_digest: u128,
 }
 
 /// A log of the source files and included files that a run reads or fails to find.
@@ -92,7 +92,7 @@ impl InputLog {
     /// Returns whether the inputs in a record are unchanged. They do not become inputs of this run.
     pub fn is_current(&self, record: &InputRecord) -> bool {
         let (files, roots) = (self.files.clone(), self.roots.clone());
-        let headers = self.headers.below(self.headers.directories());
+        let headers = self.headers.with_directories(self.headers.directories());
         let current_log = InputLog::new(&SourceOptions { files, roots, headers, ..SourceOptions::default() });
         record.files.iter().all(|(path, state)| current_log.state(path) == *state)
             && record
@@ -121,11 +121,11 @@ impl InputLog {
         let text = bytes.as_ref().ok().map(digest);
         let recorded_state = self.states().get(path).copied();
         let first = recorded_state.unwrap_or_else(|| {
-            let location = || digest(&(paths::real(path), self.roots.enclose(path)));
-            let state = text.map(|text| FileState { text, location: location() });
+            let location = || digest(&(paths::canonical(path), self.roots.contains(path)));
+            let state = text.map(|text| FileState { text_digest: text, location_digest: location() });
             *self.states().entry(path.to_path_buf()).or_insert(state)
         });
-        if first.map(|state| state.text) != text {
+        if first.map(|state| state.text_digest) != text {
             tracing::info!(?path, "a file has changed during the run: no further results are stored");
             self.has_seen_change.store(true, Ordering::SeqCst);
         }

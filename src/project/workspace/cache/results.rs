@@ -56,17 +56,17 @@ struct Request<'r> {
     /// The identity of the computation, which an edit does not change.
     key: u128,
     /// A hash of the text that the computation works on.
-    text: u128,
+    text_digest: u128,
     path: &'r Path,
 }
 
 /// The conditions under which a stored result is valid.
 #[derive(Serialize, Deserialize)]
 struct Version<P> {
-    text: u128,
+    text_digest: u128,
     dependencies: Dependencies,
     /// A hash of the state of the dependencies.
-    state: u128,
+    state_digest: u128,
     probes: Vec<(P, Option<u128>)>,
     /// The place of the result, below [`MAX_VERSIONS`].
     slot: usize,
@@ -113,13 +113,13 @@ impl ResultCache {
         answer_probe: &dyn Fn(&P) -> Option<u128>,
         compute: &dyn Fn() -> Probed<T, P>,
     ) -> T {
-        self.answer(self.request(type_name::<T>(), view), answer_probe, compute)
+        self.load_or_compute(self.request(type_name::<T>(), view), answer_probe, compute)
     }
 
     /// Replaces a result about a file. `compute` gets the result for an earlier text of the file if its other
     /// dependencies are unchanged, and may keep the parts that the edit has left valid.
     pub fn update<T: Serialize + DeserializeOwned>(&self, view: &FileView<'_>, compute: &dyn Fn(Option<T>) -> T) {
-        let request = Request { text: 0, ..self.request(type_name::<T>(), view) };
+        let request = Request { text_digest: 0, ..self.request(type_name::<T>(), view) };
         let mut versions: Vec<Version<()>> = self.get(request.key).unwrap_or_default();
         let earlier = self.load(request, &mut versions, &|()| None);
         let result = Traced::new(|| compute(earlier.map(Traced::into_inner)));
@@ -130,16 +130,16 @@ impl ResultCache {
     /// Like [`ResultCache::get_or_compute`], for a computation that reads its files itself.
     /// `path` and the type of the result identify the computation.
     pub fn get_or_compute_for<T: Serialize + DeserializeOwned>(&self, path: &Path, compute: &dyn Fn() -> T) -> T {
-        let request = Request { key: digest(&(self.variant, type_name::<T>(), path)), text: 0, path };
-        self.answer(request, &|()| None, &|| (compute(), Vec::new()))
+        let request = Request { key: digest(&(self.variant, type_name::<T>(), path)), text_digest: 0, path };
+        self.load_or_compute(request, &|()| None, &|| (compute(), Vec::new()))
     }
 
     fn request<'v>(&self, computation: &str, view: &'v FileView<'_>) -> Request<'v> {
         let key = digest(&(self.variant, computation, view.path(), view.configuration()));
-        Request { key, text: view.text_digest(), path: view.path() }
+        Request { key, text_digest: view.text_digest(), path: view.path() }
     }
 
-    fn answer<T: Serialize + DeserializeOwned, P: Serialize + DeserializeOwned>(
+    fn load_or_compute<T: Serialize + DeserializeOwned, P: Serialize + DeserializeOwned>(
         &self,
         request: Request<'_>,
         answer_probe: &dyn Fn(&P) -> Option<u128>,
@@ -192,8 +192,8 @@ impl ResultCache {
         answer_probe: &dyn Fn(&P) -> Option<u128>,
     ) -> Option<Version<P>> {
         let is_valid = |version: &Version<P>| {
-            version.text == request.text
-                && version.state == self.state(&version.dependencies)
+            version.text_digest == request.text_digest
+                && version.state_digest == self.state_digest(&version.dependencies)
                 && version.probes.iter().all(|(probe, answer)| untraced(|| answer_probe(probe)) == *answer)
         };
         let position = versions.iter().position(is_valid)?;
@@ -215,16 +215,19 @@ impl ResultCache {
     ) -> Option<(usize, u128)> {
         versions.truncate(MAX_VERSIONS - 1);
         let slot = (0..MAX_VERSIONS).find(|&slot| versions.iter().all(|version| version.slot != slot))?;
-        let (text, state) = (request.text, self.state(dependencies));
+        let (text, state) = (request.text_digest, self.state_digest(dependencies));
         let answers = serialised_digest(&probes).filter(|_| probes.iter().all(|(_, answer)| answer.is_some()))?;
         let stamp = digest(&(text, state, answers));
-        versions.insert(0, Version { text, dependencies: dependencies.clone(), state, probes, slot, stamp });
+        versions.insert(
+            0,
+            Version { text_digest: text, dependencies: dependencies.clone(), state_digest: state, probes, slot, stamp },
+        );
         self.put(request.key, &versions);
         Some((slot, stamp))
     }
 
     /// Returns a hash of the present state of some dependencies.
-    fn state(&self, dependencies: &Dependencies) -> u128 {
+    fn state_digest(&self, dependencies: &Dependencies) -> u128 {
         let facts = Vec::from_iter(self.facts.iter().map(|facts| facts.combined(&dependencies.facts)));
         digest(&(untraced(|| self.log.digest_of(dependencies)), facts, self.common_facts))
     }

@@ -55,7 +55,7 @@ impl Cache {
         let executable = fs::metadata(std::env::current_exe()?)?;
         let build = (env!("CARGO_PKG_VERSION"), executable.len(), executable.modified()?);
         let scope = digest(&(build, std::env::current_dir()?, settings));
-        Ok(Cache { scope, store: Mutex::new(EntryStore { directory, limit: MAX_BYTES, ..EntryStore::default() }) })
+        Ok(Cache { scope, store: Mutex::new(EntryStore { directory, max_bytes: MAX_BYTES, ..EntryStore::default() }) })
     }
 
     /// Returns the value that was stored under a key, if it is intact.
@@ -120,7 +120,7 @@ impl Drop for Cache {
 struct EntryStore {
     directory: PathBuf,
     /// The maximum size of the database, in bytes.
-    limit: i64,
+    max_bytes: i64,
     /// The database, once it has been opened.
     database: Option<Database>,
     batch: FxHashMap<u128, Vec<u8>>,
@@ -164,7 +164,7 @@ impl EntryStore {
         if self.is_locked_out {
             return None;
         }
-        let database = self.database.take().map_or_else(|| Database::open(&self.directory, self.limit), Ok);
+        let database = self.database.take().map_or_else(|| Database::open(&self.directory, self.max_bytes), Ok);
         let failure = match database.and_then(|database| operation(self.database.insert(database))) {
             Ok(result) => return Some(result),
             Err(DatabaseError::Damaged) => {
@@ -252,7 +252,7 @@ mod tests {
         let is_stored = |cache: &Cache, key| cache.get::<String>(key).is_some();
         for run in 0..40 {
             let cache = open(directory.path(), "");
-            cache.store().limit = LIMIT;
+            cache.store().max_bytes = LIMIT;
             assert_eq!(is_stored(&cache, 0), run > 0);
             (100 * run..100 * (run + 1)).for_each(|key| cache.put(key, &"x".repeat(300)));
             assert_eq!(cache.close(), None);

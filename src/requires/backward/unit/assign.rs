@@ -2,13 +2,13 @@
 
 use camfort_syntax::StatementId;
 
-use super::conversion::{converted, is_kept};
+use super::conversion::{converted, is_conversion_known};
 use super::unknowns::UnknownValues;
 use super::variables::UnitVariables;
 use crate::backward::build;
-use crate::backward::designator::{Overlap, base, change_variable, overlap, part_of, path};
+use crate::backward::designator::{Overlap, assigned_part, overlap, prefixes, root_variable, substitute_variable};
 use crate::backward::formula::{Formula, Type};
-use crate::backward::inquiries::with_subscripts;
+use crate::backward::inquiries::map_subscripts;
 
 /// An assignment whose target and value are formulas.
 pub(super) struct LoweredAssignment<'a> {
@@ -21,37 +21,37 @@ pub(super) struct LoweredAssignment<'a> {
 
 impl LoweredAssignment<'_> {
     /// Returns the precondition of the assignment, by substituting the value for the target.
-    pub(super) fn before(&self, formula: &Formula) -> Formula {
+    pub(super) fn precondition(&self, formula: &Formula) -> Formula {
         let LoweredAssignment { variables, unknowns, statement, target, .. } = *self;
-        let Some(root) = base(target).filter(|root| formula.may_mention(root)) else { return formula.clone() };
+        let Some(root) = root_variable(target).filter(|root| formula.may_mention(root)) else { return formula.clone() };
         let type_ = target.type_();
         let value = converted(self.value.clone(), type_);
-        let is_modelled = is_kept(&value, type_) && !value.has_unknown();
+        let is_modelled = is_conversion_known(&value, type_) && !value.has_unknown();
         let keeps_shape =
             target.rank() > value.rank() && !value.has_unknown() && !matches!(type_, Type::Character(_) | Type::Other);
         let is_reallocated = |object: &Formula| {
             !keeps_shape
-                && path(target).len() <= path(object).len()
+                && prefixes(target).len() <= prefixes(object).len()
                 && !matches!(overlap(target, object), Overlap::None)
         };
         let has_same_bounds =
-            || variables.begins_at_one(target) && (base(&value).is_none() || variables.begins_at_one(&value));
-        let mut replace = unknowns.replacements(statement);
-        change_variable(&unknowns.forget_allocations(formula, statement, &is_reallocated), &root, &mut |node| {
-            let before = with_subscripts(node, &mut |part| self.before(part));
+            || variables.begins_at_one(target) && (root_variable(&value).is_none() || variables.begins_at_one(&value));
+        let mut replace = unknowns.replacer(statement);
+        substitute_variable(&unknowns.forget_allocations(formula, statement, &is_reallocated), &root, &mut |node| {
+            let before = map_subscripts(node, &mut |part| self.precondition(part));
             let known_value = match overlap(target, &before) {
                 Overlap::None => Some(before),
                 Overlap::Inside(steps) => {
                     let is_known = is_modelled || steps.is_empty() && value.has_unknown();
                     let is_aligned = value.rank() == 0 || steps.is_empty() || has_same_bounds();
                     // A scalar cannot replace the array that it is assigned to, because their sums differ.
-                    part_of(&value, &steps, target.rank())
+                    assigned_part(&value, &steps, target.rank())
                         .filter(|part| is_known && is_aligned && part.rank() == node.rank())
                 }
-                Overlap::If(condition) if is_modelled && value.rank() == node.rank() => {
+                Overlap::SameIf(condition) if is_modelled && value.rank() == node.rank() => {
                     Some(build::merge(&condition, &value, &before))
                 }
-                Overlap::If(_) | Overlap::Partial => None,
+                Overlap::SameIf(_) | Overlap::Partial => None,
             };
             Some(known_value.unwrap_or_else(|| replace(node)))
         })

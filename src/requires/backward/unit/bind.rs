@@ -10,8 +10,8 @@ use super::conversion::converted;
 use super::unknowns::UnknownValues;
 use super::variables::UnitVariables;
 use crate::backward::build;
-use crate::backward::characters::with_characters;
-use crate::backward::designator::base;
+use crate::backward::characters::rewrite_character_codes;
+use crate::backward::designator::root_variable;
 use crate::backward::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, Type, VariableRoot};
 use crate::backward::procedure::{CalleeDummy, ProcedureContract};
 use crate::backward::substitute::substitute;
@@ -21,12 +21,12 @@ pub(crate) struct ArgumentAssociation<'c> {
     variables: &'c UnitVariables<'c>,
     unknowns: &'c UnknownValues<'c>,
     statement: StatementId,
-    pub(super) procedure: &'c ProcedureContract,
+    pub(super) contract: &'c ProcedureContract,
     /// The actual argument of each dummy argument, `None` if it is absent.
-    actual: Vec<Option<Formula>>,
-    renamed: RefCell<FxHashMap<u32, Formula>>,
+    actual_arguments: Vec<Option<Formula>>,
+    renamed_unknowns: RefCell<FxHashMap<u32, Formula>>,
     /// The placeholder values that were created for absent arguments.
-    absent: RefCell<Vec<Formula>>,
+    absent_placeholders: RefCell<Vec<Formula>>,
 }
 
 impl<'c> ArgumentAssociation<'c> {
@@ -40,7 +40,7 @@ impl<'c> ArgumentAssociation<'c> {
     ) -> Self {
         let statement = callee.site.statement;
         let mut actual: Vec<Option<Formula>> = vec![None; procedure.dummies.len()];
-        for (argument, position) in callee.site.arguments.iter().zip(callee.positions()) {
+        for (argument, position) in callee.site.arguments.iter().zip(callee.dummy_positions()) {
             if let Some(slot) = position.and_then(|position| actual.get_mut(position))
                 && let Some(expression) = argument.expression()
                 && !matches!(expression.kind, ExpressionKind::Nil)
@@ -52,21 +52,25 @@ impl<'c> ArgumentAssociation<'c> {
             variables,
             unknowns,
             statement,
-            procedure,
-            actual,
-            renamed: RefCell::default(),
-            absent: RefCell::default(),
+            contract: procedure,
+            actual_arguments: actual,
+            renamed_unknowns: RefCell::default(),
+            absent_placeholders: RefCell::default(),
         }
     }
 
     /// Returns the actual argument that is associated with a dummy argument.
-    pub(crate) fn actual(&self, dummy: usize) -> Option<&Formula> {
-        self.actual.get(dummy)?.as_ref()
+    pub(crate) fn actual_argument(&self, dummy: usize) -> Option<&Formula> {
+        self.actual_arguments.get(dummy)?.as_ref()
     }
 
     /// Returns the dummy arguments that are present, with their actual arguments.
     fn associations(&self) -> impl Iterator<Item = (&CalleeDummy, &Formula)> {
-        self.procedure.dummies.iter().zip(&self.actual).filter_map(|(dummy, actual)| Some((dummy, actual.as_ref()?)))
+        self.contract
+            .dummies
+            .iter()
+            .zip(&self.actual_arguments)
+            .filter_map(|(dummy, actual)| Some((dummy, actual.as_ref()?)))
     }
 
     /// Returns whether the procedure is called once for each element of an array argument.
@@ -81,8 +85,8 @@ impl<'c> ArgumentAssociation<'c> {
 
     /// Returns the positions of the dummy arguments to which a variable, or a part of it, is passed.
     pub(crate) fn dummies_of<'b>(&'b self, root: &'b VariableRoot) -> impl Iterator<Item = usize> + 'b {
-        let is_of = move |actual: &Formula| base(actual).is_some_and(|actual_root| actual_root == *root);
-        self.actual
+        let is_of = move |actual: &Formula| root_variable(actual).is_some_and(|actual_root| actual_root == *root);
+        self.actual_arguments
             .iter()
             .enumerate()
             .filter(move |(_, actual)| actual.as_ref().is_some_and(is_of))
@@ -90,8 +94,8 @@ impl<'c> ArgumentAssociation<'c> {
     }
 
     /// Translates a formula over the callee's entry values into one over the caller's values.
-    pub(crate) fn formula(&self, formula: &Formula) -> Formula {
-        let translation = with_characters(&substitute(formula, &mut |node| self.node(node)));
+    pub(crate) fn translate(&self, formula: &Formula) -> Formula {
+        let translation = rewrite_character_codes(&substitute(formula, &mut |node| self.translate_node(node)));
         // An elemental procedure is called for each element.
         if translation.rank() > 0 && formula.rank() == 0 && translation.type_() == Type::Logical {
             return build::call("all", vec![translation]);
@@ -99,30 +103,30 @@ impl<'c> ArgumentAssociation<'c> {
         translation
     }
 
-    fn node(&self, node: &Formula) -> Option<Formula> {
+    fn translate_node(&self, node: &Formula) -> Option<Formula> {
         match node.kind() {
             Kind::Value(variable) => match &variable.root {
-                VariableRoot::Dummy(position) => Some(self.value(*position as usize, node)),
+                VariableRoot::Dummy(position) => Some(self.dummy_value(*position as usize, node)),
                 VariableRoot::Global(_) => None,
-                VariableRoot::Host(unit, name) => self.of_host(unit, name),
-                VariableRoot::Local(_) => Some(self.lost(node)),
+                VariableRoot::Host(unit, name) => self.translate_host_variable(unit, name),
+                VariableRoot::Local(_) => Some(self.unknown_for(node)),
             },
             Kind::Unknown(unknown) => {
-                let new = || self.unknowns.another(unknown);
-                Some(self.renamed.borrow_mut().entry(unknown.number).or_insert_with(new).clone())
+                let new = || self.unknowns.fresh_copy(unknown);
+                Some(self.renamed_unknowns.borrow_mut().entry(unknown.id).or_insert_with(new).clone())
             }
             Kind::Call(name, arguments) if &**name == "present" => {
                 let Kind::Value(variable) = arguments.first()?.kind() else { return None };
                 let VariableRoot::Dummy(position) = variable.root else { return None };
-                Some(match self.actual(position as usize) {
+                Some(match self.actual_argument(position as usize) {
                     None => build::logical(false),
                     Some(actual) => match actual.kind() {
                         Kind::Value(variable) if variable.is_optional => build::call("present", vec![actual.clone()]),
-                        Kind::Value(variable) if variable.is_allocatable => self.lost(node),
-                        Kind::Component(_, member) if member.is_allocatable => self.lost(node),
+                        Kind::Value(variable) if variable.is_allocatable => self.unknown_for(node),
+                        Kind::Component(_, member) if member.is_allocatable => self.unknown_for(node),
                         // A pointer that is not associated counts as absent (clause 15.5.2.13).
-                        Kind::Unknown(_) => self.lost(node),
-                        Kind::Call(name, _) if &**name == "null" => self.lost(node),
+                        Kind::Unknown(_) => self.unknown_for(node),
+                        Kind::Call(name, _) if &**name == "null" => self.unknown_for(node),
                         _ => build::logical(true),
                     },
                 })
@@ -130,43 +134,44 @@ impl<'c> ArgumentAssociation<'c> {
             Kind::Call(name, arguments) if matches!(&**name, "size" | "shape" | "lbound" | "ubound") => {
                 let Kind::Value(variable) = arguments.first()?.kind() else { return None };
                 let VariableRoot::Dummy(position) = variable.root else { return None };
-                let (dummy, actual) = (self.procedure.dummies.get(position as usize)?, self.actual(position as usize)?);
+                let (dummy, actual) =
+                    (self.contract.dummies.get(position as usize)?, self.actual_argument(position as usize)?);
                 let has_same_bounds =
                     variable.is_allocatable || dummy.begins_at_one && self.variables.begins_at_one(actual);
-                (dummy.has_own_shape || name.ends_with("bound") && !has_same_bounds).then(|| self.lost(node))
+                (dummy.has_own_shape || name.ends_with("bound") && !has_same_bounds).then(|| self.unknown_for(node))
             }
             // Strings are stored without trailing blanks.
             Kind::Call(name, arguments) if &**name == "len" => {
-                base(&self.formula(arguments.first()?)).is_none().then(|| self.lost(node))
+                root_variable(&self.translate(arguments.first()?)).is_none().then(|| self.unknown_for(node))
             }
             Kind::Element(array, subscripts) => {
                 let Kind::Value(variable) = array.kind() else { return None };
                 let VariableRoot::Dummy(position) = variable.root else { return None };
-                Some(self.element(position as usize, array, subscripts))
+                Some(self.translate_element(position as usize, array, subscripts))
             }
             _ => None,
         }
     }
 
     /// Returns the value of a dummy argument in the caller's terms.
-    fn value(&self, position: usize, node: &Formula) -> Formula {
-        let Some(dummy) = self.procedure.dummies.get(position) else { return self.lost(node) };
-        match self.actual(position) {
-            Some(actual) if dummy.rank == 0 && actual.rank() > 0 && base(actual).is_none() => actual.clone(),
+    fn dummy_value(&self, position: usize, node: &Formula) -> Formula {
+        let Some(dummy) = self.contract.dummies.get(position) else { return self.unknown_for(node) };
+        match self.actual_argument(position) {
+            Some(actual) if dummy.rank == 0 && actual.rank() > 0 && root_variable(actual).is_none() => actual.clone(),
             Some(actual) if dummy.rank == actual.rank() || dummy.rank == 0 => self.as_dummy(actual, dummy),
             None if dummy.is_optional => {
-                let absent = self.lost(node);
-                self.absent.borrow_mut().push(absent.clone());
+                let absent = self.unknown_for(node);
+                self.absent_placeholders.borrow_mut().push(absent.clone());
                 absent
             }
-            _ => self.lost(node),
+            _ => self.unknown_for(node),
         }
     }
 
     /// Returns whether a translated formula mentions the value of an absent optional argument. Such a value is never
     /// evaluated.
-    pub(crate) fn speaks_of_absent(&self, formula: &Formula) -> bool {
-        let absent = self.absent.borrow();
+    pub(crate) fn mentions_absent_argument(&self, formula: &Formula) -> bool {
+        let absent = self.absent_placeholders.borrow();
         !absent.is_empty() && formula.any_node(&mut |node| absent.contains(node))
     }
 
@@ -180,11 +185,11 @@ impl<'c> ArgumentAssociation<'c> {
     }
 
     /// Translates an element or section of a dummy array into the caller's terms.
-    fn element(&self, position: usize, array: &Formula, subscripts: &[FormulaSubscript]) -> Formula {
+    fn translate_element(&self, position: usize, array: &Formula, subscripts: &[FormulaSubscript]) -> Formula {
         let subscripts: Vec<FormulaSubscript> =
-            subscripts.iter().map(|subscript| subscript.map(&mut |part| self.formula(part))).collect();
-        let unknown_element = || self.lost(&build::element(array.clone(), subscripts.clone()));
-        let (Some(dummy), Some(actual)) = (self.procedure.dummies.get(position), self.actual(position)) else {
+            subscripts.iter().map(|subscript| subscript.map(&mut |part| self.translate(part))).collect();
+        let unknown_element = || self.unknown_for(&build::element(array.clone(), subscripts.clone()));
+        let (Some(dummy), Some(actual)) = (self.contract.dummies.get(position), self.actual_argument(position)) else {
             return unknown_element();
         };
         if dummy.rank != actual.rank() || !dummy.begins_at_one {
@@ -206,12 +211,12 @@ impl<'c> ArgumentAssociation<'c> {
         }
     }
 
-    fn lost(&self, node: &Formula) -> Formula {
-        self.unknowns.instead_of(node, self.statement)
+    fn unknown_for(&self, node: &Formula) -> Formula {
+        self.unknowns.replacement_for(node, self.statement)
     }
 
     /// Translates a variable of the callee's host into the caller's terms.
-    fn of_host(&self, unit: &str, name: &str) -> Option<Formula> {
+    fn translate_host_variable(&self, unit: &str, name: &str) -> Option<Formula> {
         let UnitVariables { tree, resolved, flow, .. } = *self.variables;
         if tree.unit_path(flow.unit) != unit {
             return None;

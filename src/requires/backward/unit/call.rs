@@ -10,7 +10,7 @@ use super::changes::UnitChanges;
 use super::unknowns::UnknownValues;
 use super::variables::UnitVariables;
 use crate::backward::build;
-use crate::backward::designator::{Overlap, overlap, variable_of};
+use crate::backward::designator::{Overlap, overlap, root_unless_substring};
 use crate::backward::formula::{Formula, FormulaVariable, Kind, VariableRoot};
 use crate::backward::inquiries::substitute_values;
 use crate::backward::procedure::ProcedureContract;
@@ -22,7 +22,7 @@ pub(super) struct CallTransformer<'c> {
     pub(super) changes: &'c UnitChanges<'c>,
     pub(super) callee: &'c Callee<'c>,
     /// The association of actual with dummy arguments, or `None` if the callee has no contract.
-    pub(super) binding: Option<ArgumentAssociation<'c>>,
+    pub(super) association: Option<ArgumentAssociation<'c>>,
 }
 
 /// The effect of a call on one value.
@@ -36,20 +36,20 @@ enum ValueAfterCall<'p> {
 impl CallTransformer<'_> {
     /// Returns the precondition of the call for the postcondition `formula`, by substituting the values that the callee
     /// returns.
-    pub(super) fn before(&self, formula: &Formula) -> Formula {
-        let Some(binding) = &self.binding else { return self.before_unknown(formula) };
+    pub(super) fn precondition(&self, formula: &Formula) -> Formula {
+        let Some(binding) = &self.association else { return self.precondition_without_contract(formula) };
         let statement = self.callee.site.statement;
         let mut formula =
-            self.unknowns.forget_allocations(formula, statement, &|object| self.before(object) != *object);
+            self.unknowns.forget_allocations(formula, statement, &|object| self.precondition(object) != *object);
         if binding.may_change_targets() {
-            formula = self.unknowns.forget_all(&formula, &self.changes.targets, statement);
+            formula = self.unknowns.forget_all(&formula, &self.changes.pointer_targets, statement);
         }
-        let mut replace = self.unknowns.replacements(statement);
+        let mut replace = self.unknowns.replacer(statement);
         let mut bound: FxHashMap<Formula, Formula> = FxHashMap::default();
         substitute_values(&formula, &mut |node| match self.value_after(binding, node)? {
             ValueAfterCall::Unchanged => None,
             ValueAfterCall::Returned(value) => {
-                let value = bound.entry(value.clone()).or_insert_with(|| binding.formula(value));
+                let value = bound.entry(value.clone()).or_insert_with(|| binding.translate(value));
                 Some(if matches!(value.kind(), Kind::Unknown(_)) { replace(node) } else { value.clone() })
             }
             ValueAfterCall::Unknown => Some(replace(node)),
@@ -58,20 +58,23 @@ impl CallTransformer<'_> {
 
     /// Returns the effect of the call on a variable or a part of one, or `None` if `node` is any other expression.
     fn value_after<'p>(&self, binding: &ArgumentAssociation<'p>, node: &Formula) -> Option<ValueAfterCall<'p>> {
-        let (root, procedure) = (variable_of(node)?, binding.procedure);
+        let (root, procedure) = (root_unless_substring(node)?, binding.contract);
         let returned = |value: Option<&'p Formula>| value.map_or(ValueAfterCall::Unknown, ValueAfterCall::Returned);
         for position in binding.dummies_of(&root).filter(|&position| procedure.dummies[position].is_changed) {
-            match overlap(binding.actual(position)?, node) {
+            match overlap(binding.actual_argument(position)?, node) {
                 Overlap::None => {}
-                Overlap::Inside(steps) => return Some(returned(returned_in(procedure, position, &steps))),
-                Overlap::If(_) | Overlap::Partial => return Some(ValueAfterCall::Unknown),
+                Overlap::Inside(steps) => return Some(returned(returned_value(procedure, position, &steps))),
+                Overlap::SameIf(_) | Overlap::Partial => return Some(ValueAfterCall::Unknown),
             }
         }
-        if !procedure.changes.is_empty() && procedure.changes.contains(&self.variables.root_in_callee(&root)) {
-            return Some(returned(procedure.values.get(node)));
+        if !procedure.changed_variables.is_empty()
+            && procedure.changed_variables.contains(&self.variables.root_in_callee(&root))
+        {
+            return Some(returned(procedure.returned_values.get(node)));
         }
-        let is_reachable = || self.changes.exposed.contains(&root) || root.is_shared() && self.callee.may_change(&root);
-        Some(if procedure.changes_anything && is_reachable() {
+        let is_reachable =
+            || self.changes.exposed_to_calls.contains(&root) || root.is_shared() && self.callee.may_change(&root);
+        Some(if procedure.may_change_anything && is_reachable() {
             ValueAfterCall::Unknown
         } else {
             ValueAfterCall::Unchanged
@@ -79,20 +82,20 @@ impl CallTransformer<'_> {
     }
 
     /// Returns the precondition of a call without a contract. Every variable that the call may change becomes unknown.
-    fn before_unknown(&self, formula: &Formula) -> Formula {
+    fn precondition_without_contract(&self, formula: &Formula) -> Formula {
         let statement = self.callee.site.statement;
         let Some(position) = self.variables.flow.position(statement) else { return formula.clone() };
-        let mut roots = self.variables.changeable(self.changes.changed_at(position));
+        let mut roots = self.variables.changeable_roots(self.changes.changed_at(position));
         let object = self.callee.site.object().and_then(|object| self.variables.first_symbol(statement, object));
         roots.extend(object.map(|symbol| self.variables.root(symbol)));
-        roots.extend_from_slice(&self.changes.exposed);
+        roots.extend_from_slice(&self.changes.exposed_to_calls);
         let formula = self.unknowns.forget_all(formula, &roots, statement);
         self.unknowns.forget_shared(&formula, statement, &|root| self.callee.may_change(root))
     }
 }
 
 /// Returns the value that a procedure returns in a dummy argument, or in the component of it that `steps` selects.
-fn returned_in<'p>(procedure: &'p ProcedureContract, position: usize, steps: &[Formula]) -> Option<&'p Formula> {
+fn returned_value<'p>(procedure: &'p ProcedureContract, position: usize, steps: &[Formula]) -> Option<&'p Formula> {
     let dummy = &procedure.dummies[position];
     let mut designator = build::value(Arc::new(FormulaVariable {
         root: VariableRoot::Dummy(position as u32),
@@ -107,5 +110,5 @@ fn returned_in<'p>(procedure: &'p ProcedureContract, position: usize, steps: &[F
         let Kind::Component(_, member) = step.kind() else { return None };
         designator = build::component(designator, member.clone());
     }
-    procedure.values.get(&designator)
+    procedure.returned_values.get(&designator)
 }

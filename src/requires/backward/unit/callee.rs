@@ -15,7 +15,7 @@ pub(crate) trait CalleeLookup {
     fn callee(&self, statement: StatementId, reference: &Reference) -> Option<Callee<'_>>;
 
     /// Returns the defined operations and the defined assignment of a statement.
-    fn operations(&self, statement: StatementId) -> Vec<Callee<'_>>;
+    fn defined_operations(&self, statement: StatementId) -> Vec<Callee<'_>>;
 
     /// Returns whether an implicit call, such as that of a final procedure, may change the variable `module::name`.
     fn may_change_implicitly(&self, variable: &str) -> bool;
@@ -29,7 +29,7 @@ pub(crate) trait CalleeLookup {
 pub(crate) struct Callee<'c> {
     pub site: &'c CallSite<'c>,
     /// The callee's contract, if it is known.
-    pub procedure: Option<Arc<ProcedureContract>>,
+    pub contract: Option<Arc<ProcedureContract>>,
     /// The side effects that whole-program analysis found. They apply where the contract is missing or allows any
     /// change.
     pub changes: CallChanges<'c>,
@@ -37,20 +37,23 @@ pub(crate) struct Callee<'c> {
 
 impl Callee<'_> {
     /// Returns the position of the dummy argument for each argument of the call.
-    pub(crate) fn positions(&self) -> Vec<Option<usize>> {
+    pub(crate) fn dummy_positions(&self) -> Vec<Option<usize>> {
         self.site
-            .associate(self.procedure.iter().flat_map(|contract| &contract.dummies).map(|dummy| dummy.name.as_str()))
+            .associate(self.contract.iter().flat_map(|contract| &contract.dummies).map(|dummy| dummy.name.as_str()))
     }
 
     /// Returns, for each argument of the call, whether the call may change it.
     pub(crate) fn changed_arguments(&self) -> Vec<bool> {
-        let Some(procedure) = &self.procedure else {
+        let Some(procedure) = &self.contract else {
             return (0..self.site.arguments.len())
                 .map(|position| self.changes.may_change_argument(self.site, position))
                 .collect();
         };
         let dummy = |position: Option<usize>| procedure.dummies.get(position?);
-        self.positions().into_iter().map(|position| dummy(position).is_none_or(|dummy| dummy.is_changed)).collect()
+        self.dummy_positions()
+            .into_iter()
+            .map(|position| dummy(position).is_none_or(|dummy| dummy.is_changed))
+            .collect()
     }
 
     /// Returns whether, according to whole-program analysis, the call may change a variable that is not an argument.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use camfort_semantics::flow::{FlowPosition, ImplicitEffect, UnitFlow, canonical};
+use camfort_semantics::flow::{FlowPosition, ImplicitEffect, UnitFlow, canonical_symbol};
 use camfort_semantics::names::SymbolId;
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{DoControl, ExpressionKind, IoOperation, Reference, StatementId, StatementKind};
@@ -23,10 +23,10 @@ pub(crate) struct UnitChanges<'u> {
     /// The CALL and the function references of each statement, in source order.
     calls: FxHashMap<StatementId, Vec<Callee<'u>>>,
     /// The variables of the unit that pointers may point to.
-    pub targets: Vec<VariableRoot>,
+    pub pointer_targets: Vec<VariableRoot>,
     /// The variables of the unit that a call may change although they are not its arguments: the targets, variables in
     /// COMMON, and variables that internal procedures change.
-    pub exposed: Vec<VariableRoot>,
+    pub exposed_to_calls: Vec<VariableRoot>,
 }
 
 /// The variables that a loop may change.
@@ -45,10 +45,12 @@ impl<'u> UnitChanges<'u> {
         callees: &'u dyn CalleeLookup,
         changed_by_internal: &BTreeSet<SymbolId>,
     ) -> Self {
-        let UnitVariables { tree, resolved, flow, declared, .. } = *variables;
+        let UnitVariables { tree, resolved, flow, declared_arrays: declared, .. } = *variables;
         let targets = pointer_targets(variables);
-        let reachable =
-            changed_by_internal.iter().chain(declared.in_common(flow.unit)).map(|&symbol| variables.root(symbol));
+        let reachable = changed_by_internal
+            .iter()
+            .chain(declared.common_variables(flow.unit))
+            .map(|&symbol| variables.root(symbol));
         let exposed = targets.iter().cloned().chain(reachable.filter(|root| !root.is_shared())).collect();
         let mut calls: FxHashMap<StatementId, Vec<Callee<'u>>> = FxHashMap::default();
         for &id in &flow.statements {
@@ -62,15 +64,24 @@ impl<'u> UnitChanges<'u> {
         }
         let mut by_position: FxHashMap<FlowPosition, Vec<SymbolId>> = FxHashMap::default();
         for &(symbol, position) in &flow.effects.changes {
-            by_position.entry(position).or_default().push(canonical(resolved, symbol));
+            by_position.entry(position).or_default().push(canonical_symbol(resolved, symbol));
         }
         for (&position, symbols) in &mut by_position {
             let id = flow.statements[position];
-            let unchanged_arguments = calls.get(&id).map_or(Vec::new(), |calls| kept_arguments(variables, id, calls));
+            let unchanged_arguments =
+                calls.get(&id).map_or(Vec::new(), |calls| unchanged_arguments(variables, id, calls));
             symbols.retain(|symbol| !unchanged_arguments.contains(symbol));
             symbols.extend(flow.effects.implicit_in(position..=position).filter_map(ImplicitEffect::variable));
         }
-        UnitChanges { variables, flow, callees, by_position, calls, targets, exposed }
+        UnitChanges {
+            variables,
+            flow,
+            callees,
+            by_position,
+            calls,
+            pointer_targets: targets,
+            exposed_to_calls: exposed,
+        }
     }
 
     /// Returns the variables and arrays that the statement at a position may change.
@@ -79,7 +90,7 @@ impl<'u> UnitChanges<'u> {
     }
 
     /// Returns whether the statement at a position may have the side effects of an impure call.
-    pub(crate) fn calls_at(&self, position: FlowPosition) -> bool {
+    pub(crate) fn has_impure_call_at(&self, position: FlowPosition) -> bool {
         self.flow.effects.calls.binary_search(&position).is_ok()
     }
 
@@ -89,37 +100,40 @@ impl<'u> UnitChanges<'u> {
     }
 
     /// Returns the call that a CALL statement makes, which may be the action of an IF.
-    pub(crate) fn subroutine(&self, statement: StatementId) -> Option<&Callee<'u>> {
-        let is_call =
-            || matches!(self.variables.tree.statements[statement].kind.executed(), StatementKind::Call { .. });
+    pub(crate) fn subroutine_call(&self, statement: StatementId) -> Option<&Callee<'u>> {
+        let is_call = || {
+            matches!(self.variables.tree.statements[statement].kind.executed_statement(), StatementKind::Call { .. })
+        };
         self.calls(statement).iter().find(|callee| !callee.site.is_function && is_call())
     }
 
     /// Returns the function references of a statement, without its CALL. A statement that is an undefined macro counts
     /// as a function reference.
-    pub(crate) fn functions(&self, statement: StatementId) -> impl Iterator<Item = &Callee<'u>> {
-        let subroutine = self.subroutine(statement);
+    pub(crate) fn function_references(&self, statement: StatementId) -> impl Iterator<Item = &Callee<'u>> {
+        let subroutine = self.subroutine_call(statement);
         self.calls(statement)
             .iter()
             .filter(move |&callee| subroutine.is_none_or(|subroutine| !std::ptr::eq(subroutine, callee)))
     }
 
     /// Returns whether a call changes nothing.
-    pub(crate) fn is_unchanging(&self, callee: &Callee<'_>) -> bool {
-        match &callee.procedure {
+    pub(crate) fn changes_nothing(&self, callee: &Callee<'_>) -> bool {
+        match &callee.contract {
             Some(procedure) => {
-                !procedure.changes_anything
-                    && procedure.changes.is_empty()
+                !procedure.may_change_anything
+                    && procedure.changed_variables.is_empty()
                     && procedure.dummies.iter().all(|dummy| !dummy.is_changed)
             }
             // The effects of the statement already account for an unknown function.
-            None => !self.flow.position(callee.site.statement).is_some_and(|position| self.calls_at(position)),
+            None => {
+                !self.flow.position(callee.site.statement).is_some_and(|position| self.has_impure_call_at(position))
+            }
         }
     }
 
     /// Returns whether a statement references functions with side effects.
     pub(crate) fn has_changing_functions(&self, statement: StatementId) -> bool {
-        self.functions(statement).any(|callee| !self.is_unchanging(callee))
+        self.function_references(statement).any(|callee| !self.changes_nothing(callee))
     }
 
     /// Returns whether the impure calls of a statement may change a variable that the statement does not name.
@@ -141,7 +155,7 @@ impl<'u> UnitChanges<'u> {
     }
 
     /// Returns the loop variable of the DO statement at a position.
-    pub(crate) fn counted_at(&self, position: FlowPosition) -> Option<SymbolId> {
+    pub(crate) fn loop_variable_at(&self, position: FlowPosition) -> Option<SymbolId> {
         let id = self.flow.statements[position];
         let kind = &self.variables.tree.statements[id].kind;
         let StatementKind::Do { control: DoControl::Counted { variable, .. }, .. } = kind else { return None };
@@ -149,12 +163,13 @@ impl<'u> UnitChanges<'u> {
     }
 
     /// Returns the variables that the statements in `blocks` may change.
-    pub(crate) fn in_blocks(&self, blocks: &FixedBitSet) -> LoopChanges {
+    pub(crate) fn changes_in_blocks(&self, blocks: &FixedBitSet) -> LoopChanges {
         let (mut symbols, mut calls) = (Vec::new(), Vec::new());
         for position in self.flow.control.positions_in(blocks) {
-            symbols.extend(self.changed_at(position).iter().copied().chain(self.counted_at(position)));
+            symbols.extend(self.changed_at(position).iter().copied().chain(self.loop_variable_at(position)));
             calls.extend(
-                (self.calls_at(position) || self.has_implicit_call(position)).then(|| self.flow.statements[position]),
+                (self.has_impure_call_at(position) || self.has_implicit_call(position))
+                    .then(|| self.flow.statements[position]),
             );
         }
         symbols.sort_unstable();
@@ -168,7 +183,7 @@ impl<'u> UnitChanges<'u> {
 fn pointer_targets(variables: &UnitVariables<'_>) -> Vec<VariableRoot> {
     let mut symbols: Vec<SymbolId> = variables.dummies.iter().copied().flatten().collect();
     for &id in &variables.flow.statements {
-        if let StatementKind::PointerAssignment { value, .. } = variables.tree.statements[id].kind.executed()
+        if let StatementKind::PointerAssignment { value, .. } = variables.tree.statements[id].kind.executed_statement()
             && let ExpressionKind::Reference(reference) = &value.kind
         {
             symbols.extend(variables.first_symbol(id, reference));
@@ -189,9 +204,9 @@ fn pointer_targets(variables: &UnitVariables<'_>) -> Vec<VariableRoot> {
 }
 
 /// Returns the arguments that the calls of a statement leave unchanged, and that nothing else in the statement changes.
-fn kept_arguments(variables: &UnitVariables<'_>, id: StatementId, calls: &[Callee<'_>]) -> Vec<SymbolId> {
+fn unchanged_arguments(variables: &UnitVariables<'_>, id: StatementId, calls: &[Callee<'_>]) -> Vec<SymbolId> {
     let symbol = |reference: &Reference| variables.first_symbol(id, reference);
-    let kind = variables.tree.statements[id].kind.executed();
+    let kind = variables.tree.statements[id].kind.executed_statement();
     let (mut unchanged, mut changed) = (Vec::new(), Vec::new());
     if let StatementKind::Assignment { target, .. } = kind {
         changed.extend(symbol(target));

@@ -8,7 +8,7 @@ use crate::backward::formula::{Formula, Kind, Type};
 pub(super) fn converted(value: Formula, type_: Type) -> Formula {
     match (value.kind(), type_) {
         (Kind::Integer(_) | Kind::Real(_), Type::Real(kind @ (4 | 8))) => {
-            build::number(&value).map_or(value.clone(), |number| build::real(number, kind))
+            build::numeric_value(&value).map_or(value.clone(), |number| build::real(number, kind))
         }
         (Kind::Real(real), Type::Integer(_)) if real.value().abs() < 9e15 => {
             build::integer(real.value().trunc() as i64)
@@ -25,7 +25,7 @@ pub(super) fn converted(value: Formula, type_: Type) -> Formula {
 
 /// Returns whether the value after an assignment to a variable of type `type_` is known: either the assignment leaves
 /// the value unchanged, or [`converted`] can compute the result.
-pub(super) fn is_kept(value: &Formula, type_: Type) -> bool {
+pub(super) fn is_conversion_known(value: &Formula, type_: Type) -> bool {
     match (value.type_(), type_) {
         _ if build::is_constant(value) => true,
         (Type::Integer(value_kind), Type::Integer(target_kind)) => value_kind <= target_kind,

@@ -6,13 +6,13 @@ use camfort_syntax::{DoControl, StatementId, StatementKind};
 use super::lower::ExpressionLowering;
 use super::variables::UnitVariables;
 use crate::backward::build;
-use crate::backward::designator::base;
+use crate::backward::designator::root_variable;
 use crate::backward::formula::{Formula, FormulaOperator, Kind, Type, VariableRoot};
 use crate::backward::linear::Linear;
 
 /// A counted DO loop: `do i = first, last, step`.
 #[derive(Clone, Debug)]
-pub(crate) struct Counting {
+pub(crate) struct CountedLoop {
     /// The DO statement.
     pub statement: StatementId,
     /// The loop variable.
@@ -23,7 +23,7 @@ pub(crate) struct Counting {
     pub range: [Formula; 3],
 }
 
-impl Counting {
+impl CountedLoop {
     /// Returns the counted DO loop that starts at block `header`, if its loop variable is a plain integer variable.
     pub(crate) fn new(lowering: &ExpressionLowering<'_>, header: BlockId) -> Option<Self> {
         let UnitVariables { tree, flow, .. } = *lowering.variables;
@@ -40,14 +40,14 @@ impl Counting {
         }
         let bound = |expression| lowering.expression(statement, expression);
         let step = step.as_ref().map_or_else(|| build::integer(1), |step| bound(step));
-        Some(Counting { statement, variable, name, range: [bound(lower), bound(upper), step] })
+        Some(CountedLoop { statement, variable, name, range: [bound(lower), bound(upper), step] })
     }
 
     /// Returns the number of iterations before the current one, in terms of the loop variable.
-    pub(crate) fn before(&self) -> Option<Formula> {
+    pub(crate) fn previous_iterations(&self) -> Option<Formula> {
         let [first, _, step] = &self.range;
         let distance = build::arithmetic(FormulaOperator::Subtract, self.variable.clone(), first.clone());
-        steps(distance, step)
+        divide_by_step(distance, step)
     }
 
     /// Returns the total number of iterations.
@@ -55,7 +55,7 @@ impl Counting {
         let [first, last, step] = &self.range;
         let distance = build::arithmetic(FormulaOperator::Subtract, last.clone(), first.clone());
         let distance = build::arithmetic(FormulaOperator::Add, distance, step.clone());
-        let count = steps(distance, step)?;
+        let count = divide_by_step(distance, step)?;
         Some(match count.as_integer() {
             Some(count) => build::integer(count.max(0)),
             None => build::call("max", vec![count, build::integer(0)]),
@@ -71,7 +71,7 @@ impl Counting {
 }
 
 /// Divides `distance` by the loop's step. Returns `None` if the step is not constant.
-fn steps(distance: Formula, step: &Formula) -> Option<Formula> {
+fn divide_by_step(distance: Formula, step: &Formula) -> Option<Formula> {
     match step.as_integer()? {
         1 => Some(distance),
         -1 => Some(build::negative(distance)),
@@ -91,16 +91,16 @@ pub(crate) fn increment(
     let (changes, UnitVariables { tree, flow, .. }) = (lowering.changes, lowering.variables);
     let symbol = lowering.variables.symbol_of(root)?;
     let mut changing_positions = flow.control.positions_in(loops.blocks(header)?).filter(|&position| {
-        changes.changed_at(position).contains(&symbol) || changes.counted_at(position) == Some(symbol)
+        changes.changed_at(position).contains(&symbol) || changes.loop_variable_at(position) == Some(symbol)
     });
     let (position, None) = (changing_positions.next()?, changing_positions.next()) else { return None };
     let id = flow.statements[position];
     let StatementKind::Assignment { target, value } = &tree.statements[id].kind else { return None };
     let target = lowering.reference(id, target)?;
-    if base(&target).as_ref() != Some(root) || !matches!(target.kind(), Kind::Value(_)) || target.rank() != 0 {
+    if root_variable(&target).as_ref() != Some(root) || !matches!(target.kind(), Kind::Value(_)) || target.rank() != 0 {
         return None;
     }
-    let added = Linear::difference(&lowering.expression(id, value), &target)?.formula();
+    let added = Linear::difference(&lowering.expression(id, value), &target)?.to_formula();
     let is_invariant = !added.has_unknown() && !changed.iter().any(|root| added.mentions(root));
     (is_invariant && loops.is_once_per_iteration(&flow.control, header, flow.control.block_of[position]))
         .then_some(added)

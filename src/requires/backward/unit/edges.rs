@@ -36,7 +36,7 @@ pub(crate) fn edge_conditions(
                 |target: &BlockId| cases.iter().find(|(block, _)| block == target).map(|(_, condition)| condition);
             targets.iter().map(|target| condition(target).unwrap_or(&default_condition).clone()).collect()
         }
-        Some(BranchChoice::Compared { value, outcomes }) => {
+        Some(BranchChoice::Comparison { value, outcomes }) => {
             let value = lower(value);
             let compare = |&(order, bound): &(Ordering, i64)| {
                 let relation = match order {
@@ -48,7 +48,7 @@ pub(crate) fn edge_conditions(
             };
             outcomes.iter().map(|alternatives| any(alternatives.iter().map(compare))).collect()
         }
-        None => targets.iter().map(|_| lowering.unknowns.truth(id)).collect(),
+        None => targets.iter().map(|_| lowering.unknowns.fresh_logical(id)).collect(),
     }
 }
 

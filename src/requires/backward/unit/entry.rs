@@ -7,24 +7,24 @@ use super::conversion::converted;
 use super::lower::ExpressionLowering;
 use super::variables::UnitVariables;
 use crate::backward::build;
-use crate::backward::designator::{base, variable_of};
+use crate::backward::designator::{root_unless_substring, root_variable};
 use crate::backward::formula::{Formula, Kind, VariableRoot};
 use crate::backward::inquiries::substitute_values;
 
 /// Replaces each local variable in a precondition of the whole unit with its initial value, or else with an unknown
 /// value.
-pub(crate) fn on_entry(lowering: &ExpressionLowering<'_>, formula: &Formula) -> Formula {
+pub(crate) fn substitute_initial_values(lowering: &ExpressionLowering<'_>, formula: &Formula) -> Formula {
     let ExpressionLowering { variables, unknowns, .. } = *lowering;
     let Some(&first) = variables.flow.statements.first() else { return formula.clone() };
     let is_local_or_output = |object: &Formula| {
-        let symbol = base(object).and_then(|root| variables.symbol_of(&root));
+        let symbol = root_variable(object).and_then(|root| variables.symbol_of(&root));
         symbol
             .map(|symbol| variables.resolved.symbol(symbol))
             .is_some_and(|variable| !variable.is_dummy || variable.intent == Some(Intent::Out))
     };
-    let mut replace = unknowns.replacements(first);
+    let mut replace = unknowns.replacer(first);
     substitute_values(&unknowns.forget_allocations(formula, first, &is_local_or_output), &mut |node| {
-        let root = variable_of(node)?;
+        let root = root_unless_substring(node)?;
         let symbol = variables.symbol_of(&root)?;
         let variable = variables.resolved.symbol(symbol);
         if let VariableRoot::Dummy(_) = root {
@@ -43,13 +43,17 @@ fn initial_value(lowering: &ExpressionLowering<'_>, symbol: SymbolId, node: &For
     let UnitVariables { tree, resolved, flow, .. } = *lowering.variables;
     let is_main = tree.units[flow.unit].kind == UnitKind::MainProgram;
     let (statement, value) = match node.kind() {
-        Kind::Value(_) if is_main => lowering.initial.of_variable(symbol)?,
+        Kind::Value(_) if is_main => lowering.initial_values.variable_value(symbol)?,
         Kind::Component(object, member) => {
             let variable = resolved.symbol(symbol);
             if variable.is_saved && !is_main || variable.is_allocatable || variable.is_pointer {
                 return None;
             }
-            lowering.initial.of_component(resolved, derived_type_of(lowering.variables, object)?, &member.name)?
+            lowering.initial_values.component_value(
+                resolved,
+                derived_type_of(lowering.variables, object)?,
+                &member.name,
+            )?
         }
         _ => return None,
     };

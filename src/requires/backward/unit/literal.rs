@@ -18,7 +18,7 @@ pub(super) fn literal_value(
         LiteralKind::Integer(value) => value.map(build::integer),
         LiteralKind::Real => {
             let context = ExpressionContext { tree: variables.tree, resolved: variables.resolved, statement };
-            real(text, context.literal_type(literal)?.kind.bytes()?)
+            real_literal(text, context.literal_type(literal)?.kind.bytes()?)
         }
         LiteralKind::Logical(value) => Some(build::logical(value)),
         LiteralKind::Character => string_contents(text).map(|text| build::text(&text)),
@@ -28,7 +28,7 @@ pub(super) fn literal_value(
 }
 
 /// Returns the value of a real literal of kind 4 or 8. The decimal number is rounded only once.
-fn real(text: &str, kind: i64) -> Option<Formula> {
+fn real_literal(text: &str, kind: i64) -> Option<Formula> {
     let digits = text.split('_').next()?.replace('d', "e");
     match kind {
         4 => Some(build::real(f64::from(digits.parse::<f32>().ok()?), 4)),

@@ -4,7 +4,7 @@ use std::cell::{Cell, RefCell};
 use std::sync::Arc;
 
 use camfort_project::program::InitialValues;
-use camfort_semantics::flow::{canonical, selector_of};
+use camfort_semantics::flow::{canonical_symbol, selector_of};
 use camfort_semantics::names::{PartClass, Resolved, SymbolId, SymbolKind};
 use camfort_source::limits;
 use camfort_syntax::intrinsics::{self, Intrinsic, IntrinsicClass};
@@ -21,10 +21,10 @@ use super::changes::UnitChanges;
 use super::conversion::converted;
 use super::literal::literal_value;
 use super::unknowns::UnknownValues;
-use super::variables::{UnitVariables, type_of};
+use super::variables::{UnitVariables, formula_type};
 use crate::backward::connect::{all, any, equivalent, not};
 use crate::backward::formula::{ComponentReference, Formula, FormulaOperator, FormulaSubscript, Kind, Type};
-use crate::backward::inquiries::with_subscripts;
+use crate::backward::inquiries::map_subscripts;
 use crate::backward::relation::RelationalOperator;
 use crate::backward::{build, designator};
 
@@ -39,7 +39,7 @@ const MAX_SELECTORS: u32 = 64;
 const MAX_CONSTANT_SIZE: u32 = 10_000;
 
 /// Intrinsic functions whose results depend on the kind of an integer. Integer constants in formulas have no kind.
-const BY_KIND: [&str; 9] =
+const KIND_DEPENDENT_INTRINSICS: [&str; 9] =
     ["dshiftl", "dshiftr", "ishftc", "leadz", "popcnt", "poppar", "sizeof", "storage_size", "trailz"];
 
 /// The translation of a unit's expressions into formulas.
@@ -49,13 +49,13 @@ pub(crate) struct ExpressionLowering<'u> {
     pub(super) variables: &'u UnitVariables<'u>,
     pub(super) unknowns: &'u UnknownValues<'u>,
     pub(super) changes: &'u UnitChanges<'u>,
-    pub(super) initial: &'u InitialValues<'u>,
+    pub(super) initial_values: &'u InitialValues<'u>,
     /// The values of named constants.
     constants: RefCell<FxHashMap<SymbolId, Formula>>,
     /// The cached formula of each expression, keyed by its statement and its memory address.
     expressions: RefCell<FxHashMap<(StatementId, usize), Formula>>,
     /// The number of selectors that have been lowered for the current use of an associate name.
-    selectors: Cell<u32>,
+    selector_count: Cell<u32>,
 }
 
 impl<'u> ExpressionLowering<'u> {
@@ -68,7 +68,17 @@ impl<'u> ExpressionLowering<'u> {
     ) -> Self {
         let UnitVariables { tree, resolved, .. } = *variables;
         let (constants, expressions, selectors) = Default::default();
-        ExpressionLowering { tree, resolved, variables, unknowns, changes, initial, constants, expressions, selectors }
+        ExpressionLowering {
+            tree,
+            resolved,
+            variables,
+            unknowns,
+            changes,
+            initial_values: initial,
+            constants,
+            expressions,
+            selector_count: selectors,
+        }
     }
 
     /// Lowers an expression of a statement. Unsupported parts become unknown values, which are distinct each time this
@@ -76,9 +86,9 @@ impl<'u> ExpressionLowering<'u> {
     pub(crate) fn expression(&self, statement: StatementId, expression: &Expression) -> Formula {
         let key = (statement, std::ptr::from_ref(expression).addr());
         if let Some(cached_formula) = self.expressions.borrow().get(&key) {
-            return self.unknowns.renewed(cached_formula);
+            return self.unknowns.with_fresh_unknowns(cached_formula);
         }
-        let formula = self.lower_within(statement, expression, 0);
+        let formula = self.expression_at_depth(statement, expression, 0);
         self.expressions.borrow_mut().insert(key, formula.clone());
         formula
     }
@@ -86,28 +96,28 @@ impl<'u> ExpressionLowering<'u> {
     /// Lowers the arguments of a call, if its procedure has a contract.
     pub(crate) fn arguments_of<'c>(&'c self, callee: &'c Callee<'c>) -> Option<ArgumentAssociation<'c>> {
         let lower = |argument: &Expression| self.expression(callee.site.statement, argument);
-        Some(ArgumentAssociation::new(self.variables, self.unknowns, callee, callee.procedure.as_deref()?, &lower))
+        Some(ArgumentAssociation::new(self.variables, self.unknowns, callee, callee.contract.as_deref()?, &lower))
     }
 
     /// Builds the `CallTransformer` that describes the effect of a call on the caller's variables.
-    pub(super) fn call<'c>(&'c self, callee: &'c Callee<'c>) -> CallTransformer<'c> {
+    pub(super) fn call_transformer<'c>(&'c self, callee: &'c Callee<'c>) -> CallTransformer<'c> {
         let ExpressionLowering { variables, unknowns, changes, .. } = *self;
-        CallTransformer { variables, unknowns, changes, callee, binding: self.arguments_of(callee) }
+        CallTransformer { variables, unknowns, changes, callee, association: self.arguments_of(callee) }
     }
 
-    fn lower_within(&self, statement: StatementId, expression: &Expression, depth: u8) -> Formula {
+    fn expression_at_depth(&self, statement: StatementId, expression: &Expression, depth: u8) -> Formula {
         let formula = match &expression.kind {
             ExpressionKind::Literal(literal) => literal_value(self.variables, statement, literal),
             ExpressionKind::Reference(reference) => {
                 // An array constant may be given by a scalar, and formulas know the ranks of common intrinsics only.
                 let rank = || self.resolved.rank(self.tree, statement, expression);
-                self.reference_within(statement, reference, depth).filter(|formula| {
-                    designator::base(formula).is_some() || rank().is_none_or(|rank| rank == formula.rank())
+                self.reference_at_depth(statement, reference, depth).filter(|formula| {
+                    designator::root_variable(formula).is_some() || rank().is_none_or(|rank| rank == formula.rank())
                 })
             }
-            ExpressionKind::Parenthesised(inner) => Some(self.lower_within(statement, inner, depth)),
+            ExpressionKind::Parenthesised(inner) => Some(self.expression_at_depth(statement, inner, depth)),
             ExpressionKind::Unary(operator, operand) => {
-                let operand = self.lower_within(statement, operand, depth);
+                let operand = self.expression_at_depth(statement, operand, depth);
                 match operator {
                     UnaryOperator::Plus => Some(operand),
                     UnaryOperator::Minus => Some(build::negative(operand)),
@@ -123,7 +133,7 @@ impl<'u> ExpressionLowering<'u> {
                 let parts: Vec<Formula> = values
                     .iter()
                     .filter(|value| is_single_value(value))
-                    .map(|value| self.lower_within(statement, value, depth))
+                    .map(|value| self.expression_at_depth(statement, value, depth))
                     .collect();
                 let is_complete = parts.len() == values.len() && parts.iter().all(|part| part.rank() == 0);
                 is_complete.then(|| Formula::new(Kind::Array(parts)))
@@ -140,13 +150,13 @@ impl<'u> ExpressionLowering<'u> {
         formula.unwrap_or_else(|| {
             let text = String::from_utf8_lossy(self.tree.source.texts.bytes(expression.span));
             let rank = self.resolved.rank(self.tree, statement, expression).unwrap_or(0);
-            self.unknowns.value(text, self.unknowns.location(expression.span), Type::Other, rank)
+            self.unknowns.fresh_value(text, self.unknowns.location(expression.span), Type::Other, rank)
         })
     }
 
     fn operations(&self, statement: StatementId, operations: &Operations, depth: u8) -> Option<Formula> {
         let mut operands: Vec<Formula> =
-            operations.operands().map(|operand| self.lower_within(statement, operand, depth)).collect();
+            operations.operands().map(|operand| self.expression_at_depth(statement, operand, depth)).collect();
         let operators: Vec<BinaryOperator> = operations.rest.iter().map(|(operator, _)| *operator).collect();
         // Strings are stored without trailing blanks, which matter here.
         if operators.contains(&BinaryOperator::Concatenate)
@@ -172,29 +182,29 @@ impl<'u> ExpressionLowering<'u> {
 
     /// Lowers a reference of a statement.
     pub(crate) fn reference(&self, statement: StatementId, reference: &Reference) -> Option<Formula> {
-        self.reference_within(statement, reference, 0)
+        self.reference_at_depth(statement, reference, 0)
     }
 
-    fn reference_within(&self, statement: StatementId, reference: &Reference, depth: u8) -> Option<Formula> {
+    fn reference_at_depth(&self, statement: StatementId, reference: &Reference, depth: u8) -> Option<Formula> {
         let classes = self.resolved.classify(self.tree, statement, reference);
         let first = reference.parts.first()?;
         let symbol = self.resolved.symbol_at(statement, first.name.name);
         let mut designator = match classes.first()? {
             PartClass::Intrinsic => return self.intrinsic(statement, reference, depth),
-            PartClass::Function => return self.function(statement, reference),
+            PartClass::Function => return self.function_result(statement, reference),
             PartClass::StatementFunction | PartClass::StructureConstructor | PartClass::Unknown => return None,
             PartClass::Constant => self.named_constant(symbol?, depth)?,
-            PartClass::Scalar | PartClass::Array { .. } | PartClass::Substring => self.base(symbol?, depth)?,
+            PartClass::Scalar | PartClass::Array { .. } | PartClass::Substring => self.base_value(symbol?, depth)?,
         };
         let mut type_ = symbol.and_then(|symbol| self.resolved.symbol(symbol).type_);
         for (position, part) in reference.parts.iter().enumerate() {
             if position > 0 {
                 if matches!(classes.get(position), Some(PartClass::Function)) {
-                    return self.function(statement, reference);
+                    return self.function_result(statement, reference);
                 }
                 let name = self.tree.names.text(part.name.name);
                 let component = self.resolved.component(type_?.derived()?, name)?;
-                if component.properties.pointer {
+                if component.attributes.pointer {
                     return None;
                 }
                 type_ = component.type_;
@@ -202,34 +212,35 @@ impl<'u> ExpressionLowering<'u> {
                     continue;
                 }
                 let member = ComponentReference {
-                    is_allocatable: component.properties.allocatable,
+                    is_allocatable: component.attributes.allocatable,
                     name: Arc::from(name),
-                    type_: component.type_.map_or(Type::Other, type_of),
+                    type_: component.type_.map_or(Type::Other, formula_type),
                     rank: component.shape.as_ref().map_or(0, |shape| shape.rank),
                 };
                 designator = build::component(designator, Arc::new(member));
             }
-            designator = self.with_lists(statement, designator, part, classes.get(position).copied(), depth)?;
+            designator = self.apply_subscripts(statement, designator, part, classes.get(position).copied(), depth)?;
         }
         Some(designator)
     }
 
     /// Returns the value of the symbol with which a reference starts: `a` in `a(i)%b`.
-    fn base(&self, symbol: SymbolId, depth: u8) -> Option<Formula> {
-        let symbol = canonical(self.resolved, symbol);
+    fn base_value(&self, symbol: SymbolId, depth: u8) -> Option<Formula> {
+        let symbol = canonical_symbol(self.resolved, symbol);
         let variable = self.resolved.symbol(symbol);
         if let SymbolKind::AssociateName { .. } = variable.kind {
             let (statement, selector) = selector_of(self.tree, self.resolved, symbol)?;
-            self.selectors.set(if depth == 0 { 1 } else { self.selectors.get() + 1 });
+            self.selector_count.set(if depth == 0 { 1 } else { self.selector_count.get() + 1 });
             let is_too_large = limits::reached!(MAX_ASSOCIATIONS, depth >= MAX_ASSOCIATIONS)
-                || limits::exceeds!(self.selectors.get(), MAX_SELECTORS);
-            return (!is_too_large)
-                .then(|| self.as_associated(statement, self.lower_within(statement, selector, depth + 1)));
+                || limits::exceeds!(self.selector_count.get(), MAX_SELECTORS);
+            return (!is_too_large).then(|| {
+                self.selector_inside_construct(statement, self.expression_at_depth(statement, selector, depth + 1))
+            });
         }
         if matches!(variable.kind, SymbolKind::Parameter(_)) {
             return self.named_constant(symbol, depth);
         }
-        if variable.is_volatile || variable.equivalenced || variable.is_pointer {
+        if variable.is_volatile || variable.is_equivalenced || variable.is_pointer {
             return None;
         }
         Some(self.variables.value(symbol))
@@ -237,35 +248,37 @@ impl<'u> ExpressionLowering<'u> {
 
     /// Returns the selector of an associate name as seen inside the construct. The selector is evaluated when the
     /// construct starts (11.1.3.2), so values and subscripts that may have changed since then are unknown.
-    fn as_associated(&self, header: StatementId, selector: Formula) -> Formula {
+    fn selector_inside_construct(&self, header: StatementId, selector: Formula) -> Formula {
         let last = self.tree.construct_of[header].map_or(header, |construct| self.tree.constructs[construct].last);
         let flow = self.variables.flow;
         let changes =
             flow.effects.changes.iter().filter(|(_, position)| (header..=last).contains(&flow.statements[*position]));
-        with_subscripts(&selector, &mut |part| {
+        map_subscripts(&selector, &mut |part| {
             let symbols: Vec<SymbolId> = changes.clone().map(|&(symbol, _)| symbol).collect();
-            self.unknowns.forget_all(part, &self.variables.changeable(&symbols), header)
+            self.unknowns.forget_all(part, &self.variables.changeable_roots(&symbols), header)
         })
     }
 
     /// Returns the value of a named constant, or a reference to the constant if its value is unknown.
     fn named_constant(&self, symbol: SymbolId, depth: u8) -> Option<Formula> {
-        let symbol = canonical(self.resolved, symbol);
-        if let Some(value) = self.variables.parameter(symbol) {
+        let symbol = canonical_symbol(self.resolved, symbol);
+        if let Some(value) = self.variables.integer_constant(symbol) {
             return Some(build::integer(value));
         }
         if let Some(cached_value) = self.constants.borrow().get(&symbol) {
             return Some(cached_value.clone());
         }
-        let Some((statement, value)) =
-            self.initial.of_variable(symbol).filter(|_| !limits::reached!(MAX_ASSOCIATIONS, depth >= MAX_ASSOCIATIONS))
+        let Some((statement, value)) = self
+            .initial_values
+            .variable_value(symbol)
+            .filter(|_| !limits::reached!(MAX_ASSOCIATIONS, depth >= MAX_ASSOCIATIONS))
         else {
             return Some(self.variables.value(symbol));
         };
         // Its value may inquire about itself: `big = huge(big)`.
         self.constants.borrow_mut().insert(symbol, self.variables.value(symbol));
-        let value = self.lower_within(statement, value, depth + 1);
-        let type_ = self.resolved.symbol(symbol).type_.map_or(Type::Other, type_of);
+        let value = self.expression_at_depth(statement, value, depth + 1);
+        let type_ = self.resolved.symbol(symbol).type_.map_or(Type::Other, formula_type);
         let is_known = !value.has_unknown()
             && self.variables.is_declared_from_one(symbol)
             && !limits::exceeds!(value.size(), MAX_CONSTANT_SIZE);
@@ -275,7 +288,7 @@ impl<'u> ExpressionLowering<'u> {
     }
 
     /// Applies the subscripts or substring range that follow a name, as in `a(i)(1:3)`.
-    fn with_lists(
+    fn apply_subscripts(
         &self,
         statement: StatementId,
         parent: Formula,
@@ -297,7 +310,7 @@ impl<'u> ExpressionLowering<'u> {
         if let Some(list) = lists.next() {
             let [Argument { value: ArgumentValue::Section(section), .. }] = list.items.as_slice() else { return None };
             let bound = |bound: &Option<Box<Expression>>| {
-                bound.as_ref().map(|bound| self.lower_within(statement, bound, depth))
+                bound.as_ref().map(|bound| self.expression_at_depth(statement, bound, depth))
             };
             designator = Formula::new(Kind::Substring(designator, bound(&section.lower), bound(&section.upper)));
         }
@@ -305,7 +318,7 @@ impl<'u> ExpressionLowering<'u> {
     }
 
     fn subscripts(&self, statement: StatementId, list: &ArgumentList, depth: u8) -> Option<Vec<FormulaSubscript>> {
-        let lower = |expression: &Expression| self.lower_within(statement, expression, depth);
+        let lower = |expression: &Expression| self.expression_at_depth(statement, expression, depth);
         let boxed = |expression: &Option<Box<Expression>>| expression.as_ref().map(|expression| lower(expression));
         let subscript = |argument: &Argument| match &argument.value {
             ArgumentValue::Expression(expression) => Some(FormulaSubscript::Index(lower(expression))),
@@ -334,12 +347,12 @@ impl<'u> ExpressionLowering<'u> {
             _ => true,
         };
         if row.class == IntrinsicClass::Impure
-            || BY_KIND.contains(&row.name)
+            || KIND_DEPENDENT_INTRINSICS.contains(&row.name)
             || matches!(row.name, "lbound" | "ubound") && has_section_argument()
         {
             return None;
         }
-        let arguments = self.arguments(statement, row, list, depth)?;
+        let arguments = self.intrinsic_arguments(statement, row, list, depth)?;
         let inquired = arguments.first().cloned();
         match (row.name, arguments.as_slice()) {
             ("size" | "lbound" | "ubound", [array, ..]) => self
@@ -364,7 +377,7 @@ impl<'u> ExpressionLowering<'u> {
     /// the length of a string.
     fn type_inquiry(&self, statement: StatementId, row: &Intrinsic, list: &ArgumentList, depth: u8) -> Option<Formula> {
         let [argument] = list.items.as_slice() else { return None };
-        let operand = self.lower_within(statement, argument.expression()?, depth);
+        let operand = self.expression_at_depth(statement, argument.expression()?, depth);
         match (row.name, self.declared_type(statement, argument.expression()?, &operand)?) {
             ("huge", Type::Integer(kind)) => match kind {
                 1 => Some(build::integer(i8::MAX.into())),
@@ -379,7 +392,7 @@ impl<'u> ExpressionLowering<'u> {
             ("tiny", Type::Real(8)) => Some(build::real(f64::MIN_POSITIVE, 8)),
             ("epsilon", Type::Real(4)) => Some(build::real(f64::from(f32::EPSILON), 4)),
             ("epsilon", Type::Real(8)) => Some(build::real(f64::EPSILON, 8)),
-            ("len", Type::Character(_)) if designator::base(&operand).is_some() => {
+            ("len", Type::Character(_)) if designator::root_variable(&operand).is_some() => {
                 Some(build::call("len", vec![operand]))
             }
             ("kind", Type::Integer(kind) | Type::Real(kind)) if kind > 0 => Some(build::integer(kind.into())),
@@ -396,7 +409,7 @@ impl<'u> ExpressionLowering<'u> {
         }
         let ExpressionKind::Reference(reference) = &expression.kind else { return None };
         match self.resolved.classify(self.tree, statement, reference).first()? {
-            PartClass::Constant => self.resolved.type_of(self.tree, statement, reference).map(type_of),
+            PartClass::Constant => self.resolved.type_of(self.tree, statement, reference).map(formula_type),
             PartClass::Scalar | PartClass::Array { .. } | PartClass::Substring => Some(lowered.type_()),
             _ => None,
         }
@@ -404,7 +417,7 @@ impl<'u> ExpressionLowering<'u> {
 
     /// Returns the arguments of an intrinsic function in the order of its dummy arguments. Returns `None` if an omitted
     /// argument precedes a present argument.
-    fn arguments(
+    fn intrinsic_arguments(
         &self,
         statement: StatementId,
         row: &Intrinsic,
@@ -420,7 +433,7 @@ impl<'u> ExpressionLowering<'u> {
             if slots.len() <= dummy_position {
                 slots.resize(dummy_position + 1, None);
             }
-            slots[dummy_position] = Some(self.lower_within(statement, argument.expression()?, depth));
+            slots[dummy_position] = Some(self.expression_at_depth(statement, argument.expression()?, depth));
         }
         slots.into_iter().collect()
     }
@@ -454,14 +467,14 @@ impl<'u> ExpressionLowering<'u> {
     }
 
     /// Returns the result of a user-defined function, if the function's contract specifies the result.
-    fn function(&self, statement: StatementId, reference: &Reference) -> Option<Formula> {
-        let callee = self.changes.functions(statement).find(|callee| callee.site.is_made_by(reference))?;
-        let result = callee.procedure.as_ref()?.result.as_ref()?;
-        let call = self.call(callee);
-        let binding = call.binding.as_ref()?;
-        let value = binding.formula(result);
+    fn function_result(&self, statement: StatementId, reference: &Reference) -> Option<Formula> {
+        let callee = self.changes.function_references(statement).find(|callee| callee.site.is_made_by(reference))?;
+        let result = callee.contract.as_ref()?.result.as_ref()?;
+        let call = self.call_transformer(callee);
+        let binding = call.association.as_ref()?;
+        let value = binding.translate(result);
         // The result refers to the values before the call, but it becomes part of a formula over the values after it.
-        let is_stable = self.changes.is_unchanging(callee) || call.before(&value) == value;
+        let is_stable = self.changes.changes_nothing(callee) || call.precondition(&value) == value;
         let has_correct_rank = value.rank() > 0 || !binding.is_elemental();
         (is_stable && has_correct_rank && !matches!(value.kind(), Kind::Unknown(_))).then_some(value)
     }

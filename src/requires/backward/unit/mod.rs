@@ -23,14 +23,14 @@ mod variables;
 
 pub(super) use callee::{Callee, CalleeLookup};
 pub(super) use changes::{LoopChanges, UnitChanges};
-pub(super) use counting::{Counting, increment};
+pub(super) use counting::{CountedLoop, increment};
 pub(super) use edges::edge_conditions;
-pub(super) use entry::on_entry;
+pub(super) use entry::substitute_initial_values;
 pub(super) use lower::ExpressionLowering;
 pub(super) use statement::StatementTransformer;
 pub(super) use unknowns::UnknownValues;
 pub(super) use variables::UnitVariables;
-pub use variables::type_of;
+pub use variables::formula_type;
 
 use camfort_semantics::flow::UnitFlow;
 use camfort_semantics::names::Resolved;

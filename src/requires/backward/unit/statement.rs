@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use camfort_semantics::flow::{FlowPosition, ImplicitEffect, is_statement_function};
 use camfort_semantics::names::SymbolId;
-use camfort_semantics::procedures::namelist_read;
+use camfort_semantics::procedures::transferred_namelist;
 use camfort_syntax::{Expression, Name, Reference, StatementId, StatementKind, construct_part, declarative, jump};
 use oxc_index::IndexVec;
 use rustc_hash::FxHashMap;
@@ -18,7 +18,7 @@ use super::changes::UnitChanges;
 use super::lower::ExpressionLowering;
 use super::unknowns::UnknownValues;
 use super::variables::UnitVariables;
-use crate::backward::designator::base;
+use crate::backward::designator::root_variable;
 use crate::backward::formula::{Formula, Kind, NamelistInput, VariableRoot, root_bit};
 use crate::backward::inquiries::before_allocation;
 
@@ -29,7 +29,7 @@ pub(crate) struct StatementTransformer<'u> {
     changes: &'u UnitChanges<'u>,
     lowering: &'u ExpressionLowering<'u>,
     /// The variables that each statement may change.
-    touched: IndexVec<FlowPosition, OnceCell<Touched>>,
+    may_change_sets: IndexVec<FlowPosition, OnceCell<MayChangeSet>>,
     namelist_reads: RefCell<FxHashMap<FlowPosition, Rc<NamelistRead>>>,
 }
 
@@ -54,23 +54,23 @@ struct NamelistRead {
     /// Each variable of the group, with the value that is read into it.
     inputs: BTreeMap<VariableRoot, (Formula, Formula)>,
     /// The other variables that the statement changes, such as the IOSTAT variable.
-    others: Vec<VariableRoot>,
+    other_changes: Vec<VariableRoot>,
 }
 
 /// A superset of the variables that a statement may change, which is quick to compare with a formula.
 #[derive(Clone, Copy, Default)]
-struct Touched {
+struct MayChangeSet {
     /// The union of the `root_bit` masks of the variables.
-    roots: u64,
+    root_filter: u64,
     /// Whether the statement may also change any variable that other units can access.
-    shared: bool,
+    includes_shared: bool,
 }
 
-impl Touched {
-    const ANYTHING: Touched = Touched { roots: u64::MAX, shared: true };
+impl MayChangeSet {
+    const ANYTHING: MayChangeSet = MayChangeSet { root_filter: u64::MAX, includes_shared: true };
 
     fn add(&mut self, roots: &[VariableRoot]) {
-        roots.iter().for_each(|root| self.roots |= root_bit(root));
+        roots.iter().for_each(|root| self.root_filter |= root_bit(root));
     }
 }
 
@@ -84,7 +84,7 @@ impl<'u> StatementTransformer<'u> {
             unknowns,
             changes,
             lowering,
-            touched: footprints,
+            may_change_sets: footprints,
             namelist_reads: RefCell::default(),
         }
     }
@@ -95,15 +95,18 @@ impl<'u> StatementTransformer<'u> {
         let kind = &tree.statements[id].kind;
         match if let StatementKind::If { action, .. } = kind { &action.kind } else { kind } {
             StatementKind::Assignment { target, value }
-                if !is_statement_function(resolved, id, target) && !tree.hides(id) && !tree.is_masked(id) =>
+                if !is_statement_function(resolved, id, target)
+                    && !tree.is_fypp_generated(id)
+                    && !tree.is_masked(id) =>
             {
                 Transformation::Assignment(target, value)
             }
             StatementKind::Call { .. } => {
-                self.changes.subroutine(id).map_or(Transformation::Opaque, Transformation::Call)
+                self.changes.subroutine_call(id).map_or(Transformation::Opaque, Transformation::Call)
             }
             StatementKind::InputOutput(transfer) if transfer.operation.is_input() => {
-                namelist_read(tree, resolved, id, transfer).map_or(Transformation::Opaque, Transformation::NamelistRead)
+                transferred_namelist(tree, resolved, id, transfer)
+                    .map_or(Transformation::Opaque, Transformation::NamelistRead)
             }
             StatementKind::Allocate { objects, options, .. } if options.is_empty() => {
                 Transformation::Allocation(objects, true)
@@ -137,11 +140,11 @@ impl<'u> StatementTransformer<'u> {
     }
 
     /// Returns the precondition of the statement at a position, or of its action if it is a one-line IF.
-    pub(crate) fn before(&self, after: &Formula, position: FlowPosition) -> Formula {
+    pub(crate) fn precondition(&self, after: &Formula, position: FlowPosition) -> Formula {
         let id = self.variables.flow.statements[position];
         let before = match self.transformation(id) {
             Transformation::Assignment(target, value) => self.before_assignment(after, id, target, value),
-            Transformation::Call(callee) => self.lowering.call(callee).before(after),
+            Transformation::Call(callee) => self.lowering.call_transformer(callee).precondition(after),
             Transformation::NamelistRead(group) => self.before_namelist_read(after, position, group),
             Transformation::Allocation(objects, is_allocated) => {
                 let objects = objects.iter().filter_map(|object| self.lowering.reference(id, object));
@@ -156,19 +159,20 @@ impl<'u> StatementTransformer<'u> {
     }
 
     /// Returns the precondition of the implicit effects just before the statement at a position.
-    pub(crate) fn before_implicit(&self, mut formula: Formula, position: FlowPosition) -> Formula {
+    pub(crate) fn before_implicit_effects(&self, mut formula: Formula, position: FlowPosition) -> Formula {
         let id = self.variables.flow.statements[position];
         for effect in self.variables.flow.effects.implicit_in(position..=position) {
             formula = match effect {
                 ImplicitEffect::Call => {
-                    let formula = self.unknowns.forget_all(&formula, &self.changes.exposed, id);
+                    let formula = self.unknowns.forget_all(&formula, &self.changes.exposed_to_calls, id);
                     self.unknowns.forget_shared(&formula, id, &|root| self.changes.may_change_implicitly(root))
                 }
                 ImplicitEffect::Value(symbol) => self.unknowns.forget(&formula, &self.variables.root(symbol), id),
                 ImplicitEffect::Allocation(symbol) => {
                     let root = self.variables.root(symbol);
-                    let formula =
-                        self.unknowns.forget_allocations(&formula, id, &|object| base(object).as_ref() == Some(&root));
+                    let formula = self
+                        .unknowns
+                        .forget_allocations(&formula, id, &|object| root_variable(object).as_ref() == Some(&root));
                     self.unknowns.forget(&formula, &root, id)
                 }
             };
@@ -180,11 +184,12 @@ impl<'u> StatementTransformer<'u> {
     /// holds afterwards.
     pub(crate) fn before_functions(&self, after: &Formula, id: StatementId) -> Formula {
         let mut changing_functions =
-            self.changes.functions(id).filter(|callee| !self.changes.is_unchanging(callee)).peekable();
+            self.changes.function_references(id).filter(|callee| !self.changes.changes_nothing(callee)).peekable();
         if changing_functions.peek().is_none() || !after.any_node(&mut |node| matches!(node.kind(), Kind::Value(_))) {
             return after.clone();
         }
-        changing_functions.fold(after.clone(), |after, callee| self.lowering.call(callee).before(&after))
+        changing_functions
+            .fold(after.clone(), |after, callee| self.lowering.call_transformer(callee).precondition(&after))
     }
 
     fn before_assignment(&self, after: &Formula, id: StatementId, target: &Reference, value: &Expression) -> Formula {
@@ -193,23 +198,24 @@ impl<'u> StatementTransformer<'u> {
             Some(designator) => self.before_store(after, id, &designator, &value),
             None => self.unknowns.forget_all(after, self.assigned_root(id, target).as_slice(), id),
         };
-        let targets = if self.is_through_pointer(id, target) { self.changes.targets.as_slice() } else { &[] };
+        let targets = if self.is_through_pointer(id, target) { self.changes.pointer_targets.as_slice() } else { &[] };
         self.unknowns.forget_all(&before, targets, id)
     }
 
     fn before_store(&self, after: &Formula, statement: StatementId, target: &Formula, value: &Formula) -> Formula {
-        LoweredAssignment { variables: self.variables, unknowns: self.unknowns, statement, target, value }.before(after)
+        LoweredAssignment { variables: self.variables, unknowns: self.unknowns, statement, target, value }
+            .precondition(after)
     }
 
     /// Lowers the target of an assignment, if it is modelled.
     fn designator(&self, id: StatementId, target: &Reference) -> Option<Formula> {
-        self.lowering.reference(id, target).filter(|designator| base(designator).is_some())
+        self.lowering.reference(id, target).filter(|designator| root_variable(designator).is_some())
     }
 
     /// Returns the variable that an assignment changes. If the target is not modelled, returns the variable that the
     /// target's first name denotes.
     fn assigned_root(&self, id: StatementId, target: &Reference) -> Option<VariableRoot> {
-        let modelled = self.designator(id, target).and_then(|designator| base(&designator));
+        let modelled = self.designator(id, target).and_then(|designator| root_variable(&designator));
         modelled.or_else(|| Some(self.variables.root(self.variables.first_symbol(id, target)?)))
     }
 
@@ -225,14 +231,15 @@ impl<'u> StatementTransformer<'u> {
     /// contract are excluded.
     fn forget_changed(&self, after: &Formula, position: FlowPosition) -> Formula {
         let id = self.variables.flow.statements[position];
-        let before = self.unknowns.forget_all(after, &self.variables.changeable(self.changes.changed_at(position)), id);
+        let before =
+            self.unknowns.forget_all(after, &self.variables.changeable_roots(self.changes.changed_at(position)), id);
         let calls = self.changes.calls(id);
-        if !self.changes.calls_at(position)
-            || !calls.is_empty() && calls.iter().all(|callee| callee.procedure.is_some())
+        if !self.changes.has_impure_call_at(position)
+            || !calls.is_empty() && calls.iter().all(|callee| callee.contract.is_some())
         {
             return before;
         }
-        let before = self.unknowns.forget_all(&before, &self.changes.exposed, id);
+        let before = self.unknowns.forget_all(&before, &self.changes.exposed_to_calls, id);
         self.unknowns.forget_shared(&before, id, &|root| self.changes.may_change_shared(id, root))
     }
 
@@ -254,7 +261,7 @@ impl<'u> StatementTransformer<'u> {
         });
         let before =
             mentioned.values().fold(after.clone(), |after, (item, value)| self.before_store(&after, id, item, value));
-        self.unknowns.forget_all(&before, &read.others, id)
+        self.unknowns.forget_all(&before, &read.other_changes, id)
     }
 
     fn namelist_read(&self, position: FlowPosition, group: Name) -> NamelistRead {
@@ -262,88 +269,90 @@ impl<'u> StatementTransformer<'u> {
         let (location, name) = (self.unknowns.location_of(id), Arc::<str>::from(self.variables.tree.names.text(group)));
         let input = |item: Formula| {
             let (location, group) = (location.clone(), name.clone());
-            let input = NamelistInput { place: location, variable: item.clone(), group, before: item.clone() };
-            Some((base(&item)?, (item, Formula::new(Kind::Input(Arc::new(input))))))
+            let input = NamelistInput { location, variable: item.clone(), group, previous_value: item.clone() };
+            Some((root_variable(&item)?, (item, Formula::new(Kind::Input(Arc::new(input))))))
         };
-        let inputs: BTreeMap<_, _> = self.variables.in_namelist(id, group).into_iter().filter_map(input).collect();
-        let mut other_changes = self.variables.changeable(self.changes.changed_at(position));
+        let inputs: BTreeMap<_, _> = self.variables.namelist_values(id, group).into_iter().filter_map(input).collect();
+        let mut other_changes = self.variables.changeable_roots(self.changes.changed_at(position));
         other_changes.retain(|root| !inputs.contains_key(root));
-        NamelistRead { inputs, others: other_changes }
+        NamelistRead { inputs, other_changes }
     }
 
-    /// Returns whether [`Self::before`] may change a formula. If the result is `false`, it certainly does not.
+    /// Returns whether [`Self::precondition`] may change a formula. If the result is `false`, it certainly does not.
     pub(crate) fn may_affect(&self, position: FlowPosition, formula: &Formula) -> bool {
-        let Touched { roots, shared } = self.touched(position);
-        formula.may_mention_any(roots) || shared && formula.has_shared()
+        let MayChangeSet { root_filter: roots, includes_shared: shared } = self.may_change_set(position);
+        formula.may_mention_any(roots) || shared && formula.has_shared_variable()
     }
 
-    /// Returns whether [`Self::before`] leaves every formula unchanged.
+    /// Returns whether [`Self::precondition`] leaves every formula unchanged.
     pub(crate) fn changes_nothing(&self, position: FlowPosition) -> bool {
-        matches!(self.touched(position), Touched { roots: 0, shared: false })
+        matches!(self.may_change_set(position), MayChangeSet { root_filter: 0, includes_shared: false })
     }
 
-    fn touched(&self, position: FlowPosition) -> Touched {
-        *self.touched[position].get_or_init(|| self.find_touched(position))
+    fn may_change_set(&self, position: FlowPosition) -> MayChangeSet {
+        *self.may_change_sets[position].get_or_init(|| self.compute_may_change_set(position))
     }
 
-    fn find_touched(&self, position: FlowPosition) -> Touched {
+    fn compute_may_change_set(&self, position: FlowPosition) -> MayChangeSet {
         let id = self.variables.flow.statements[position];
         if self.changes.has_changing_functions(id) {
-            return Touched::ANYTHING;
+            return MayChangeSet::ANYTHING;
         }
-        let mut footprint = Touched::default();
+        let mut footprint = MayChangeSet::default();
         match self.transformation(id) {
             Transformation::Assignment(target, _) => {
                 footprint.add(self.assigned_root(id, target).as_slice());
                 if self.is_through_pointer(id, target) {
-                    footprint.add(&self.changes.targets);
+                    footprint.add(&self.changes.pointer_targets);
                 }
             }
-            Transformation::Call(callee) => footprint = self.touched_by_call(position, callee),
-            Transformation::NamelistRead(_) => footprint = Touched::ANYTHING,
+            Transformation::Call(callee) => footprint = self.call_may_change_set(position, callee),
+            Transformation::NamelistRead(_) => footprint = MayChangeSet::ANYTHING,
             Transformation::Loop => {}
             Transformation::Allocation(..) | Transformation::Opaque => {
-                footprint.shared = self.changes.calls_at(position);
+                footprint.includes_shared = self.changes.has_impure_call_at(position);
                 self.add_symbols(&mut footprint, self.changes.changed_at(position));
             }
         }
         for effect in self.variables.flow.effects.implicit_in(position..=position) {
-            footprint.shared |= effect == ImplicitEffect::Call;
+            footprint.includes_shared |= effect == ImplicitEffect::Call;
             self.add_symbols(&mut footprint, effect.variable().as_slice());
         }
-        if footprint.shared {
-            footprint.add(&self.changes.exposed);
+        if footprint.includes_shared {
+            footprint.add(&self.changes.exposed_to_calls);
         }
         footprint
     }
 
-    fn touched_by_call(&self, position: FlowPosition, callee: &Callee<'_>) -> Touched {
-        let mut footprint = Touched::default();
+    fn call_may_change_set(&self, position: FlowPosition, callee: &Callee<'_>) -> MayChangeSet {
+        let mut footprint = MayChangeSet::default();
         let Some(binding) = self.lowering.arguments_of(callee) else {
             let object =
                 callee.site.object().and_then(|object| self.variables.first_symbol(callee.site.statement, object));
             self.add_symbols(&mut footprint, object.as_slice());
             self.add_symbols(&mut footprint, self.changes.changed_at(position));
-            return Touched { shared: true, ..footprint };
+            return MayChangeSet { includes_shared: true, ..footprint };
         };
-        let procedure = binding.procedure;
+        let procedure = binding.contract;
         for position in (0..procedure.dummies.len()).filter(|&position| procedure.dummies[position].is_changed) {
-            footprint.add(binding.actual(position).and_then(base).as_slice());
+            footprint.add(binding.actual_argument(position).and_then(root_variable).as_slice());
         }
         if binding.may_change_targets() {
-            footprint.add(&self.changes.targets);
+            footprint.add(&self.changes.pointer_targets);
         }
-        for root in &procedure.changes {
+        for root in &procedure.changed_variables {
             match root {
-                VariableRoot::Global(_) => footprint.roots |= root_bit(root),
+                VariableRoot::Global(_) => footprint.root_filter |= root_bit(root),
                 // It may be a variable of this unit.
-                VariableRoot::Host(..) | VariableRoot::Dummy(_) | VariableRoot::Local(_) => return Touched::ANYTHING,
+                VariableRoot::Host(..) | VariableRoot::Dummy(_) | VariableRoot::Local(_) => {
+                    return MayChangeSet::ANYTHING;
+                }
             }
         }
-        Touched { shared: procedure.changes_anything, ..footprint }
+        MayChangeSet { includes_shared: procedure.may_change_anything, ..footprint }
     }
 
-    fn add_symbols(&self, footprint: &mut Touched, symbols: &[SymbolId]) {
-        symbols.iter().for_each(|&symbol| footprint.roots |= root_bit(&self.variables.root(symbol)));
+    fn add_symbols(&self, footprint: &mut MayChangeSet, symbols: &[SymbolId]) {
+        symbols.iter().for_each(|&symbol| footprint.root_filter |= root_bit(&self.variables.root(symbol)));
     }
 }

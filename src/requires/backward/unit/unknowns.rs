@@ -7,7 +7,7 @@ use camfort_source::Span;
 use camfort_syntax::{StatementId, Tree};
 use rustc_hash::FxHashMap;
 
-use crate::backward::designator::{base, change_variable, variable_of};
+use crate::backward::designator::{root_unless_substring, root_variable, substitute_variable};
 use crate::backward::formula::{Formula, Kind, SourceLocation, Type, Unknown, VariableRoot};
 use crate::backward::inquiries::substitute_values;
 use crate::backward::substitute::substitute;
@@ -40,7 +40,7 @@ impl<'t> UnknownValues<'t> {
     }
 
     /// Creates an unknown value. `display_name` is its name in messages.
-    pub(crate) fn value(
+    pub(crate) fn fresh_value(
         &self,
         display_name: impl Into<Arc<str>>,
         location: SourceLocation,
@@ -50,50 +50,51 @@ impl<'t> UnknownValues<'t> {
         let number = self.count.get() + 1;
         self.count.set(number);
         Formula::new(Kind::Unknown(Arc::new(Unknown {
-            number,
-            shown: display_name.into(),
-            place: location,
+            id: number,
+            display_name: display_name.into(),
+            location,
             type_,
             rank,
         })))
     }
 
     /// Creates an unknown logical value that is not shown to the user.
-    pub(crate) fn truth(&self, statement: StatementId) -> Formula {
-        self.value("", self.location_of(statement), Type::Logical, 0)
+    pub(crate) fn fresh_logical(&self, statement: StatementId) -> Formula {
+        self.fresh_value("", self.location_of(statement), Type::Logical, 0)
     }
 
     /// Creates an unknown value with the text, type and rank of a formula.
-    pub(crate) fn instead_of(&self, formula: &Formula, statement: StatementId) -> Formula {
-        self.value(text(formula), self.location_of(statement), formula.type_(), formula.rank())
+    pub(crate) fn replacement_for(&self, formula: &Formula, statement: StatementId) -> Formula {
+        self.fresh_value(text(formula), self.location_of(statement), formula.type_(), formula.rank())
     }
 
     /// Creates a fresh unknown value with the same name, location, type and rank as `unknown`.
-    pub(crate) fn another(&self, unknown: &Unknown) -> Formula {
-        self.value(unknown.shown.clone(), unknown.place.clone(), unknown.type_, unknown.rank)
+    pub(crate) fn fresh_copy(&self, unknown: &Unknown) -> Formula {
+        self.fresh_value(unknown.display_name.clone(), unknown.location.clone(), unknown.type_, unknown.rank)
     }
 
     /// Replaces the unknown values in a formula with fresh ones, to model a second evaluation of the formula.
-    pub(crate) fn renewed(&self, formula: &Formula) -> Formula {
+    pub(crate) fn with_fresh_unknowns(&self, formula: &Formula) -> Formula {
         let mut renewed: FxHashMap<u32, Formula> = FxHashMap::default();
         substitute(formula, &mut |node| match node.kind() {
-            Kind::Unknown(old) => Some(renewed.entry(old.number).or_insert_with(|| self.another(old)).clone()),
+            Kind::Unknown(old) => Some(renewed.entry(old.id).or_insert_with(|| self.fresh_copy(old)).clone()),
             _ => (!node.has_unknown()).then(|| node.clone()),
         })
     }
 
     /// Returns a function that replaces each value that a statement changes with an unknown value. Equal values get the
     /// same unknown value.
-    pub(crate) fn replacements(&self, statement: StatementId) -> impl FnMut(&Formula) -> Formula {
+    pub(crate) fn replacer(&self, statement: StatementId) -> impl FnMut(&Formula) -> Formula {
         let mut cache: FxHashMap<Formula, Formula> = FxHashMap::default();
-        move |node| cache.entry(node.clone()).or_insert_with(|| self.instead_of(node, statement)).clone()
+        move |node| cache.entry(node.clone()).or_insert_with(|| self.replacement_for(node, statement)).clone()
     }
 
     /// Replaces every reference to a variable, or to a part of it, with an unknown value.
     pub(crate) fn forget(&self, formula: &Formula, root: &VariableRoot, statement: StatementId) -> Formula {
-        let formula = self.forget_allocations(formula, statement, &|object| base(object).as_ref() == Some(root));
-        let mut replace = self.replacements(statement);
-        change_variable(&formula, root, &mut |node| Some(replace(node)))
+        let formula =
+            self.forget_allocations(formula, statement, &|object| root_variable(object).as_ref() == Some(root));
+        let mut replace = self.replacer(statement);
+        substitute_variable(&formula, root, &mut |node| Some(replace(node)))
     }
 
     /// Replaces the variables in `roots` with unknown values.
@@ -110,10 +111,11 @@ impl<'t> UnknownValues<'t> {
         may_change: &dyn Fn(&VariableRoot) -> bool,
     ) -> Formula {
         let is_changed = |root: &VariableRoot| root.is_shared() && may_change(root);
-        let is_reallocated = |object: &Formula| base(object).map_or(object.has_shared(), |root| is_changed(&root));
+        let is_reallocated =
+            |object: &Formula| root_variable(object).map_or(object.has_shared_variable(), |root| is_changed(&root));
         let formula = self.forget_allocations(formula, statement, &is_reallocated);
-        let mut replace = self.replacements(statement);
-        substitute_values(&formula, &mut |node| is_changed(&variable_of(node)?).then(|| replace(node)))
+        let mut replace = self.replacer(statement);
+        substitute_values(&formula, &mut |node| is_changed(&root_unless_substring(node)?).then(|| replace(node)))
     }
 
     /// Replaces inquiries such as `size(a)` with unknown values if `may_change` returns `true` for the allocatable
@@ -124,10 +126,10 @@ impl<'t> UnknownValues<'t> {
         statement: StatementId,
         may_change: &dyn Fn(&Formula) -> bool,
     ) -> Formula {
-        let mut replace = self.replacements(statement);
-        substitute(formula, &mut |node| match node.kind().allocation() {
+        let mut replace = self.replacer(statement);
+        substitute(formula, &mut |node| match node.kind().inquired_allocatable() {
             Some(object) if may_change(object) => Some(replace(node)),
-            _ => (!node.has_allocation()).then(|| node.clone()),
+            _ => (!node.has_allocation_inquiry()).then(|| node.clone()),
         })
     }
 }

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::sync::Arc;
 
 use camfort_project::program::DeclaredArrays;
-use camfort_semantics::flow::{UnitFlow, canonical};
+use camfort_semantics::flow::{UnitFlow, canonical_symbol};
 use camfort_semantics::names::{BaseType, Resolved, ScopeKind, SymbolId, SymbolKind, SymbolType};
 use camfort_semantics::procedures::namelist_symbols;
 use camfort_syntax::{DummyArgument, Intent, Name, Reference, StatementId, Tree};
@@ -18,10 +18,10 @@ pub(crate) struct UnitVariables<'u> {
     pub(super) tree: &'u Tree,
     pub(super) resolved: &'u Resolved,
     pub(super) flow: &'u UnitFlow,
-    pub declared: &'u DeclaredArrays<'u>,
+    pub declared_arrays: &'u DeclaredArrays<'u>,
     /// The dummy arguments in order; `None` for an alternate return.
     pub dummies: Vec<Option<SymbolId>>,
-    known: RefCell<FxHashMap<SymbolId, (VariableRoot, Formula)>>,
+    cache: RefCell<FxHashMap<SymbolId, (VariableRoot, Formula)>>,
 }
 
 impl<'u> UnitVariables<'u> {
@@ -34,33 +34,33 @@ impl<'u> UnitVariables<'u> {
     ) -> Self {
         let symbol = |dummy: &DummyArgument| match dummy {
             DummyArgument::Name(name) => {
-                Some(canonical(resolved, resolved.symbol_at(*flow.statements.last()?, name.name)?))
+                Some(canonical_symbol(resolved, resolved.symbol_at(*flow.statements.last()?, name.name)?))
             }
             DummyArgument::Star => None,
         };
         let dummies =
             tree.subprogram(flow.unit).iter().flat_map(|subprogram| &subprogram.dummies).map(symbol).collect();
-        UnitVariables { tree, resolved, flow, declared, dummies, known: RefCell::default() }
+        UnitVariables { tree, resolved, flow, declared_arrays: declared, dummies, cache: RefCell::default() }
     }
 
     /// Returns the formula for the current value of a variable.
     pub(crate) fn value(&self, symbol: SymbolId) -> Formula {
-        self.described(symbol).1
+        self.root_and_value(symbol).1
     }
 
     /// Returns the identity by which formulas refer to a variable.
     pub(crate) fn root(&self, symbol: SymbolId) -> VariableRoot {
-        self.described(symbol).0
+        self.root_and_value(symbol).0
     }
 
-    fn described(&self, symbol: SymbolId) -> (VariableRoot, Formula) {
-        let symbol = canonical(self.resolved, symbol);
+    fn root_and_value(&self, symbol: SymbolId) -> (VariableRoot, Formula) {
+        let symbol = canonical_symbol(self.resolved, symbol);
         let describe = || {
             let (root, variable) = (self.find_root(symbol), self.resolved.symbol(symbol));
             let value = build::value(Arc::new(FormulaVariable {
                 root: root.clone(),
                 name: Arc::from(self.tree.names.text(variable.name)),
-                type_: variable.type_.map_or(Type::Other, type_of),
+                type_: variable.type_.map_or(Type::Other, formula_type),
                 rank: variable.shape.as_ref().map_or(0, |shape| shape.rank),
                 is_optional: variable.is_optional,
                 is_allocatable: variable.is_allocatable,
@@ -68,14 +68,14 @@ impl<'u> UnitVariables<'u> {
             }));
             (root, value)
         };
-        self.known.borrow_mut().entry(symbol).or_insert_with(describe).clone()
+        self.cache.borrow_mut().entry(symbol).or_insert_with(describe).clone()
     }
 
     fn find_root(&self, symbol: SymbolId) -> VariableRoot {
         if let Some(position) = self.dummies.iter().position(|dummy| *dummy == Some(symbol)) {
             return VariableRoot::Dummy(position as u32);
         }
-        if let Some(name) = self.declared.global_name(self.tree, self.resolved, symbol) {
+        if let Some(name) = self.declared_arrays.global_name(self.tree, self.resolved, symbol) {
             return VariableRoot::Global(Arc::from(name));
         }
         let variable = self.resolved.symbol(symbol);
@@ -99,7 +99,7 @@ impl<'u> UnitVariables<'u> {
 
     /// Returns the variable that a reference starts with: `a` for `a(i)%b`.
     pub(super) fn first_symbol(&self, statement: StatementId, reference: &Reference) -> Option<SymbolId> {
-        Some(canonical(self.resolved, self.resolved.symbol_at(statement, reference.parts.first()?.name.name)?))
+        Some(canonical_symbol(self.resolved, self.resolved.symbol_at(statement, reference.parts.first()?.name.name)?))
     }
 
     /// Returns the identity by which an internal procedure knows a variable of this unit.
@@ -110,19 +110,19 @@ impl<'u> UnitVariables<'u> {
     }
 
     /// Returns the `VariableRoot` of each symbol, omitting the dummy arguments that have INTENT(IN).
-    pub(super) fn changeable(&self, symbols: &[SymbolId]) -> Vec<VariableRoot> {
+    pub(super) fn changeable_roots(&self, symbols: &[SymbolId]) -> Vec<VariableRoot> {
         let is_changeable = |&&symbol: &&SymbolId| self.resolved.symbol(symbol).intent != Some(Intent::In);
         symbols.iter().filter(is_changeable).map(|&symbol| self.root(symbol)).collect()
     }
 
     /// Returns the values of the variables in a namelist group, in order.
-    pub(crate) fn in_namelist(&self, statement: StatementId, group: Name) -> Vec<Formula> {
+    pub(crate) fn namelist_values(&self, statement: StatementId, group: Name) -> Vec<Formula> {
         let symbols = namelist_symbols(self.tree, self.resolved, statement, group);
         symbols.into_iter().map(|symbol| self.value(symbol)).collect()
     }
 
     /// Returns the value of a named integer constant.
-    pub(super) fn parameter(&self, symbol: SymbolId) -> Option<i64> {
+    pub(super) fn integer_constant(&self, symbol: SymbolId) -> Option<i64> {
         if let SymbolKind::Parameter(value) = self.resolved.symbol(symbol).kind { value } else { None }
     }
 
@@ -144,7 +144,7 @@ impl<'u> UnitVariables<'u> {
 }
 
 /// Converts a type to the form that formulas use.
-pub fn type_of(type_: SymbolType) -> Type {
+pub fn formula_type(type_: SymbolType) -> Type {
     let kind = |default: u8| type_.kind.map_or(default, |kind| u8::try_from(kind).unwrap_or(0));
     match type_.base {
         BaseType::Integer => Type::Integer(kind(4)),

@@ -7,11 +7,11 @@ use petgraph::algo::kosaraju_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::digests::key;
-use super::{ExternalFile, Layer, LookUp, ModuleEntry, ModuleIndex, SharedSymbol, Tables, UseTarget};
+use super::digests::name_key;
+use super::{ExternalFile, IndexView, Layer, LookupResult, ModuleEntry, ModuleIndex, ModuleSymbol, UseTarget};
 use crate::names::constant::Environment;
 use crate::names::declared::{DeclaredDerivedType, DeclaredKind, DeclaredUse, ModuleSummary};
-use crate::names::entity::{EntityProperties, Resolver, facts, resolve_derived_type};
+use crate::names::entity::{EntityProperties, Resolver, resolve_derived_type, resolve_properties};
 use crate::names::namesakes::{BuildTargets, ModuleNames};
 use crate::names::symbol::{BaseType, Bounds, DerivedTypeTable, SymbolKind, SymbolType, TypeId};
 
@@ -25,19 +25,19 @@ impl ModuleIndex {
     /// used.
     pub fn with_targets(summaries: Vec<ModuleSummary>, targets: Option<Arc<dyn BuildTargets>>) -> Self {
         let layer = build(None, summaries, targets);
-        ModuleIndex { base: None, own: Arc::new(layer), user: PathBuf::new() }
+        ModuleIndex { base_layer: None, top_layer: Arc::new(layer), using_file: PathBuf::new() }
     }
 
     /// Returns this index as the file `user` sees it. The file's own modules form a second layer and hide other modules
     /// of the same name.
-    pub(in crate::names) fn seen_from(&self, user: &Path, summaries: Vec<ModuleSummary>) -> Self {
+    pub(in crate::names) fn for_file(&self, user: &Path, summaries: Vec<ModuleSummary>) -> Self {
         let user = user.to_path_buf();
         if summaries.is_empty() {
-            return ModuleIndex { user, ..self.clone() };
+            return ModuleIndex { using_file: user, ..self.clone() };
         }
-        let base = Arc::clone(&self.own);
+        let base = Arc::clone(&self.top_layer);
         let layer = build(Some(&base), summaries, None);
-        ModuleIndex { base: Some(base), own: Arc::new(layer), user }
+        ModuleIndex { base_layer: Some(base), top_layer: Arc::new(layer), using_file: user }
     }
 }
 
@@ -48,22 +48,23 @@ fn build(base: Option<&Layer>, mut summaries: Vec<ModuleSummary>, targets: Optio
         first_type: base.map_or(0, |base| base.types.len() as u32),
         ..Layer::default()
     };
-    summaries.iter_mut().for_each(|summary| enter_external_functions(&mut layer, summary));
+    summaries.iter_mut().for_each(|summary| add_external_functions(&mut layer, summary));
     summaries.retain(|summary| !summary.name.is_empty());
     let (names, ties) = ModuleNames::new(layer.first_module, &summaries, targets);
     layer.names = names;
     for summary in &mut summaries {
-        let entry = enter(&mut layer, summary);
+        let entry = unresolved_entry(&mut layer, summary);
         layer.modules.push(entry);
     }
     for members in ties {
         let name = summaries[members[0]].name.clone();
-        let entry = enter(&mut layer, &mut ModuleSummary { name, is_open: true, ..ModuleSummary::default() });
+        let entry =
+            unresolved_entry(&mut layer, &mut ModuleSummary { name, is_incomplete: true, ..ModuleSummary::default() });
         let tied = members.into_iter().map(|member| layer.first_module + member as u32).collect();
-        layer.modules.push(ModuleEntry { tied, ..entry });
+        layer.modules.push(ModuleEntry { tied_modules: tied, ..entry });
     }
     for (position, summary) in summaries.iter().enumerate() {
-        link(base, &mut layer, position, summary);
+        link_uses(base, &mut layer, position, summary);
     }
     let mut copies = ModuleCopies::default();
     for position in dependency_order(&mut layer) {
@@ -79,7 +80,7 @@ fn build(base: Option<&Layer>, mut summaries: Vec<ModuleSummary>, targets: Optio
 }
 
 /// Moves the external functions of a summary into a layer.
-fn enter_external_functions(layer: &mut Layer, summary: &mut ModuleSummary) {
+fn add_external_functions(layer: &mut Layer, summary: &mut ModuleSummary) {
     for function in std::mem::take(&mut summary.external_functions) {
         let entry = layer.external_functions.entry(function.name);
         let first_definition = || ExternalFile {
@@ -97,17 +98,17 @@ fn enter_external_functions(layer: &mut Layer, summary: &mut ModuleSummary) {
 }
 
 /// Finds the modules that a module uses, and the host of a submodule.
-fn link(base: Option<&Layer>, layer: &mut Layer, position: usize, summary: &ModuleSummary) {
-    let (tables, entry) = (Tables { base, own: layer }, &layer.modules[position]);
+fn link_uses(base: Option<&Layer>, layer: &mut Layer, position: usize, summary: &ModuleSummary) {
+    let (tables, entry) = (IndexView { base_layer: base, top_layer: layer }, &layer.modules[position]);
     let targets: Vec<UseTarget> =
-        entry.uses.iter().map(|(declared, _)| tables.target(&declared.module, &entry.file)).collect();
+        entry.uses.iter().map(|(declared, _)| tables.use_target(&declared.module, &entry.file)).collect();
     let host = summary.host.as_deref().map(|host| tables.module_named(host, &entry.file));
     let entry = &mut layer.modules[position];
     for (slot, target) in entry.uses.iter_mut().zip(targets) {
         slot.1 = target;
     }
     entry.host = host.flatten();
-    entry.is_open |= host == Some(None);
+    entry.is_incomplete |= host == Some(None);
 }
 
 /// The modules of a project, grouped into sets of identical copies. Two modules are copies if they have the same
@@ -137,40 +138,40 @@ impl ModuleCopies {
 /// resolved already. If they are all copies, the tie has all the exports of one copy. Otherwise it exports only the
 /// variables and constants on which they agree.
 fn resolve_tie(layer: &mut Layer, position: usize, copies: &mut ModuleCopies) {
-    let tied = layer.modules[position].tied.clone();
+    let tied = layer.modules[position].tied_modules.clone();
     let members: Vec<&ModuleEntry> = tied.iter().map(|id| &layer.modules[(id - layer.first_module) as usize]).collect();
     let representative = copies.representative(tied[0]);
     if tied.iter().all(|&member| copies.representative(member) == representative) {
         copies.representatives.insert(layer.first_module + position as u32, representative);
         let file = members[0].file.clone();
         let tie = &mut layer.modules[position];
-        tie.uses = vec![(DeclaredUse::of_all(tie.name.clone()), UseTarget::Module(tied[0]))];
-        (tie.host, tie.file, tie.is_open) = (Some(tied[0]), file, false);
+        tie.uses = vec![(DeclaredUse::importing_all(tie.name.clone()), UseTarget::Module(tied[0]))];
+        (tie.host, tie.file, tie.is_incomplete) = (Some(tied[0]), file, false);
         return;
     }
-    let is_agreed = |symbol: &&SharedSymbol| members.iter().all(|member| exports_same_data(member, symbol));
-    let symbols: Vec<SharedSymbol> = members[0].symbols.iter().filter(is_agreed).cloned().collect();
+    let is_agreed = |symbol: &&ModuleSymbol| members.iter().all(|member| exports_same_data(member, symbol));
+    let symbols: Vec<ModuleSymbol> = members[0].symbols.iter().filter(is_agreed).cloned().collect();
     let tie = &mut layer.modules[position];
     tie.by_name = symbols.iter().zip(0..).map(|(symbol, index)| (symbol.name.clone(), index)).collect();
     tie.symbols = symbols;
 }
 
 /// Returns whether a module exports a variable or named constant with the name and the declaration of `symbol`.
-fn exports_same_data(module: &ModuleEntry, symbol: &SharedSymbol) -> bool {
+fn exports_same_data(module: &ModuleEntry, symbol: &ModuleSymbol) -> bool {
     let own_symbol = module.by_name.get(&symbol.name).map(|&index| &module.symbols[index as usize]);
     let Some(export) = own_symbol.filter(|candidate| module.access.is_public(&candidate.name)) else { return false };
-    let (left, right) = (&export.facts, &symbol.facts);
+    let (left, right) = (&export.properties, &symbol.properties);
     let is_same_kind = match (&left.kind, &right.kind) {
         (SymbolKind::Parameter(left), SymbolKind::Parameter(right)) => left == right,
         kinds => matches!(kinds, (SymbolKind::Variable, SymbolKind::Variable)),
     };
     is_same_kind
-        && export.properties == symbol.properties
+        && export.attributes == symbol.attributes
         && (left.type_, &left.shape, &left.elements) == (right.type_, &right.shape, &right.elements)
 }
 
 /// Creates the unresolved entry of a module. Types have their ids, but symbols have no properties yet.
-fn enter(layer: &mut Layer, summary: &mut ModuleSummary) -> ModuleEntry {
+fn unresolved_entry(layer: &mut Layer, summary: &mut ModuleSummary) -> ModuleEntry {
     let types_from = layer.first_type + layer.types.len() as u32;
     layer.types.extend(summary.types.iter().map(|_| DerivedTypeTable::default()));
     let symbols = summary.symbols.iter().map(|declared| {
@@ -179,25 +180,25 @@ fn enter(layer: &mut Layer, summary: &mut ModuleSummary) -> ModuleEntry {
             facts.kind = SymbolKind::DerivedType;
             facts.type_ = Some(SymbolType::plain(BaseType::Derived(TypeId::from_raw(types_from + index))));
         }
-        SharedSymbol { name: declared.name.clone(), facts, properties: declared.properties }
+        ModuleSymbol { name: declared.name.clone(), properties: facts, attributes: declared.attributes }
     });
-    let symbols: Vec<SharedSymbol> = symbols.collect();
+    let symbols: Vec<ModuleSymbol> = symbols.collect();
     let by_name = symbols.iter().zip(0..).map(|(symbol, index)| (symbol.name.clone(), index)).collect();
     let uses = std::mem::take(&mut summary.uses).into_iter().map(|declared| (declared, UseTarget::Missing));
     ModuleEntry {
         name: summary.name.clone(),
-        key: key(&summary.name),
+        key: name_key(&summary.name),
         file: std::mem::take(&mut summary.file),
-        tied: Vec::new(),
+        tied_modules: Vec::new(),
         host: None,
         uses: uses.collect(),
         access: std::mem::take(&mut summary.access),
         symbols,
         by_name,
-        is_open: summary.is_open,
+        is_incomplete: summary.is_incomplete,
         cycle: None,
         cycle_members: Vec::new(),
-        types_from,
+        first_type: types_from,
     }
 }
 
@@ -211,7 +212,7 @@ fn dependency_order(layer: &mut Layer) -> Vec<usize> {
     let node_of = |id: u32| id.checked_sub(layer.first_module).map(|position| NodeIndex::new(position as usize));
     for (position, entry) in layer.modules.iter().enumerate() {
         let used_modules = entry.uses.iter().filter_map(|(_, target)| target.module());
-        for id in used_modules.chain(entry.host).chain(entry.tied.iter().copied()) {
+        for id in used_modules.chain(entry.host).chain(entry.tied_modules.iter().copied()) {
             if let Some(node) = node_of(id) {
                 graph.update_edge(NodeIndex::new(position), node, ());
             }
@@ -269,20 +270,23 @@ fn record_cycle(layer: &mut Layer, members: &[usize]) {
 
 /// Resolves the symbols and types of a module. The modules that it uses must already be resolved.
 fn resolve_module(base: Option<&Layer>, layer: &mut Layer, position: usize, summary: &ModuleSummary) {
-    for &index in &summary.order {
+    for &index in &summary.mention_order {
         let Some(declared) = summary.symbols.get(index as usize) else { continue };
-        let current = layer.modules[position].symbols.get(index as usize).map(|symbol| &symbol.facts.kind);
+        let current = layer.modules[position].symbols.get(index as usize).map(|symbol| &symbol.properties.kind);
         // Each specific procedure mentions its generic name, but the generic name has no dependencies.
         if matches!(current, Some(SymbolKind::Generic { .. })) {
             continue;
         }
-        let view = ModuleView { tables: Tables { base, own: layer }, module: layer.first_module + position as u32 };
-        let facts = facts(declared, &view);
+        let view = ModuleView {
+            tables: IndexView { base_layer: base, top_layer: layer },
+            module: layer.first_module + position as u32,
+        };
+        let facts = resolve_properties(declared, &view);
         if let Some(symbol) = layer.modules[position].symbols.get_mut(index as usize) {
-            symbol.facts = facts;
+            symbol.properties = facts;
         }
     }
-    let first_type = (layer.modules[position].types_from - layer.first_type) as usize;
+    let first_type = (layer.modules[position].first_type - layer.first_type) as usize;
     for (offset, declared) in summary.types.iter().enumerate() {
         let table = resolve_type_in(base, layer, position, declared);
         layer.types[first_type + offset] = table;
@@ -298,19 +302,26 @@ fn resolve_type_in(
     resolve_derived_type(
         declared,
         layer.modules.get(position).map(|module| module.name.as_str()),
-        &ModuleView { tables: Tables { base, own: layer }, module: layer.first_module + position as u32 },
+        &ModuleView {
+            tables: IndexView { base_layer: base, top_layer: layer },
+            module: layer.first_module + position as u32,
+        },
     )
 }
 
 /// The environment for resolving declarations inside a module.
 struct ModuleView<'a> {
-    tables: Tables<'a>,
+    tables: IndexView<'a>,
     module: u32,
 }
 
 impl ModuleView<'_> {
-    fn symbol<'n>(&'n self, name: &'n str) -> Option<&'n SharedSymbol> {
-        if let LookUp::Symbol(_, symbol) = self.tables.find(self.module, name, true) { Some(symbol) } else { None }
+    fn symbol<'n>(&'n self, name: &'n str) -> Option<&'n ModuleSymbol> {
+        if let LookupResult::Symbol(_, symbol) = self.tables.find(self.module, name, true) {
+            Some(symbol)
+        } else {
+            None
+        }
     }
 }
 
@@ -319,38 +330,38 @@ impl Environment<String> for ModuleView<'_> {
         name
     }
 
-    fn parameter(&self, name: &String) -> Option<i64> {
+    fn integer_parameter(&self, name: &String) -> Option<i64> {
         self.tables.find(self.module, name, true).constant()
     }
 
     fn real_parameter(&self, name: &String) -> Option<f64> {
-        self.symbol(name)?.facts.real_value
+        self.symbol(name)?.properties.real_value
     }
 
     fn elements(&self, name: &String) -> Option<Arc<[i64]>> {
-        self.symbol(name)?.facts.elements.clone()
+        self.symbol(name)?.properties.elements.clone()
     }
 
     fn bounds(&self, name: &String) -> Option<Vec<Bounds>> {
-        Some(self.symbol(name)?.facts.shape.as_ref()?.bounds.clone())
+        Some(self.symbol(name)?.properties.shape.as_ref()?.bounds.clone())
     }
 
     fn type_of(&self, name: &String) -> Option<SymbolType> {
-        self.symbol(name)?.facts.type_
+        self.symbol(name)?.properties.type_
     }
 
     fn is_declared(&self, name: &String) -> bool {
-        matches!(self.tables.find(self.module, name, true), LookUp::Symbol(_, symbol)
-            if !matches!(symbol.facts.kind, SymbolKind::Intrinsic))
+        matches!(self.tables.find(self.module, name, true), LookupResult::Symbol(_, symbol)
+            if !matches!(symbol.properties.kind, SymbolKind::Intrinsic))
     }
 }
 
 impl Resolver<String> for ModuleView<'_> {
     fn derived_type(&self, name: &String) -> Option<TypeId> {
-        self.symbol(name)?.facts.type_?.derived()
+        self.symbol(name)?.properties.type_?.derived()
     }
 
-    fn own_type(&self, index: u32) -> TypeId {
-        TypeId::from_raw(self.tables.module(self.module).map_or(0, |entry| entry.types_from) + index)
+    fn derived_type_id(&self, index: u32) -> TypeId {
+        TypeId::from_raw(self.tables.module(self.module).map_or(0, |entry| entry.first_type) + index)
     }
 }

@@ -7,12 +7,12 @@ use std::hash::{Hash, Hasher};
 use camfort_source::dependencies::{FactDigests, FactKey, FactKind};
 use rustc_hash::FxHashMap;
 
-use super::{ModuleEntry, ModuleIndex, SharedSymbol, UseTarget};
+use super::{ModuleEntry, ModuleIndex, ModuleSymbol, UseTarget};
 use crate::names::entity::EntityProperties;
 use crate::names::symbol::DerivedTypeTable;
 
 /// Returns the key of all declarations of a name.
-pub(super) fn key(name: &str) -> FactKey {
+pub(super) fn name_key(name: &str) -> FactKey {
     FactKey::new(FactKind::Declaration, name)
 }
 
@@ -30,37 +30,40 @@ impl ModuleIndex {
     /// Adds a hash of each declaration of the project to `digests`. The hashes are comparable only between indices with
     /// the same [`ModuleIndex::type_names`].
     pub fn add_digests(&self, digests: &mut FactDigests) {
-        self.own.modules.iter().for_each(|module| self.add_module(module, digests));
-        for (id, table) in self.own.types.iter().enumerate() {
-            let DerivedTypeTable { name, parent, is_open, components, module, bindings, by_name: _ } = table;
-            digests.add(key(name), &(id, parent, is_open, components, module, bindings));
+        self.top_layer.modules.iter().for_each(|module| self.add_module(module, digests));
+        for (id, table) in self.top_layer.types.iter().enumerate() {
+            let DerivedTypeTable { name, parent, is_incomplete: is_open, components, module, bindings, by_name: _ } =
+                table;
+            digests.add(name_key(name), &(id, parent, is_open, components, module, bindings));
         }
-        for (name, function) in &self.own.external_functions {
-            digests.add(key(name), &function.file);
+        for (name, function) in &self.top_layer.external_functions {
+            digests.add(name_key(name), &function.file);
         }
     }
 
     /// Returns the module and name of each derived type, in the order of their ids.
     pub fn type_names(&self) -> Vec<(Option<&str>, &str)> {
-        self.own.types.iter().map(|table| (table.module.as_deref(), table.name.as_str())).collect()
+        self.top_layer.types.iter().map(|table| (table.module.as_deref(), table.name.as_str())).collect()
     }
 
     fn add_module(&self, module: &ModuleEntry, digests: &mut FactDigests) {
-        let identity = |id: u32| self.tables().module(id).map(|entry| (&entry.name, &entry.file, entry.tied.len()));
+        let identity =
+            |id: u32| self.view().module(id).map(|entry| (&entry.name, &entry.file, entry.tied_modules.len()));
         let target = |target: UseTarget| target.module().map(identity);
-        let own_identity = (&module.name, &module.file, module.tied.iter().map(|&id| identity(id)).collect::<Vec<_>>());
+        let own_identity =
+            (&module.name, &module.file, module.tied_modules.iter().map(|&id| identity(id)).collect::<Vec<_>>());
         // The order of the USE statements counts only among those that may supply the same name.
         let (mut unrestricted, mut suppliers) = (Vec::new(), FxHashMap::<&str, u32>::default());
         for (declared, use_target) in &module.uses {
             let source = (&own_identity, &declared.module, target(*use_target), unrestricted.len());
-            for (local, remote) in &declared.remote_of {
+            for (local, remote) in &declared.remote_by_local {
                 let rank = *suppliers.entry(local).and_modify(|rank| *rank += 1).or_default();
                 let is_public = module.access.is_public(local);
-                let key = if is_public { key(local) } else { private_import_key(module, local) };
+                let key = if is_public { name_key(local) } else { private_import_key(module, local) };
                 digests.add(key, &(&source, remote, rank));
             }
             if !declared.only {
-                declared.renamed.iter().for_each(|remote| digests.add(key(remote), &source));
+                declared.renamed.iter().for_each(|remote| digests.add(name_key(remote), &source));
                 unrestricted.push((&declared.module, target(*use_target)));
             }
         }
@@ -70,14 +73,14 @@ impl ModuleIndex {
         );
         let cycle = (&module.cycle, module.cycle_members.iter().map(|&id| identity(id)).collect::<Vec<_>>());
         let (host, is_private) = (module.host.map(identity), module.access.default_private);
-        digests.add(module.key, &(&own_identity, host, unrestricted, is_private, module.is_open, cycle));
+        digests.add(module.key, &(&own_identity, host, unrestricted, is_private, module.is_incomplete, cycle));
         module
             .access
-            .private
+            .is_private_by_name
             .iter()
-            .for_each(|(name, is_private)| digests.add(key(name), &(&own_identity, is_private)));
-        for SharedSymbol { name, facts, properties } in &module.symbols {
-            digests.add(key(name), &(&own_identity, facts, properties));
+            .for_each(|(name, is_private)| digests.add(name_key(name), &(&own_identity, is_private)));
+        for ModuleSymbol { name, properties: facts, attributes: properties } in &module.symbols {
+            digests.add(name_key(name), &(&own_identity, facts, properties));
         }
     }
 }

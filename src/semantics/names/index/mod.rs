@@ -20,20 +20,20 @@ use camfort_source::dependencies::FactKey;
 use rustc_hash::{FxHashMap, FxHashSet};
 use smallvec::{SmallVec, smallvec};
 
-use self::digests::{key, private_import_key, uses_key};
+use self::digests::{name_key, private_import_key, uses_key};
 use super::declared::{Accessibility, DeclaredUse, Properties};
 use super::entity::EntityProperties;
-use super::external::{External, external_constant, external_module};
+use super::external::{ExternalLibrary, external_constant, external_module};
 use super::namesakes::ModuleNames;
 use super::symbol::{DerivedTypeTable, SymbolKind, TypeId};
 
 /// The modules of a project.
 #[derive(Clone, Debug, Default)]
 pub struct ModuleIndex {
-    base: Option<Arc<Layer>>,
-    own: Arc<Layer>,
+    base_layer: Option<Arc<Layer>>,
+    top_layer: Arc<Layer>,
     /// The file whose USE statements are being resolved. Its location decides between modules with the same name.
-    user: PathBuf,
+    using_file: PathBuf,
 }
 
 /// A set of modules that were indexed together: either the project's modules or one file's own modules. The ids of a
@@ -69,29 +69,29 @@ struct ModuleEntry {
     file: PathBuf,
     /// If the entry stands for several equally near modules with the same name (a tie), the ids of those modules.
     /// Otherwise empty.
-    tied: Vec<u32>,
+    tied_modules: Vec<u32>,
     host: Option<u32>,
     uses: Vec<(DeclaredUse<String>, UseTarget)>,
     access: Accessibility<String>,
-    symbols: Vec<SharedSymbol>,
+    symbols: Vec<ModuleSymbol>,
     by_name: FxHashMap<String, u32>,
-    is_open: bool,
+    is_incomplete: bool,
     /// The USE cycle as text (`a -> b -> a`), if this module is the first in a cycle.
     cycle: Option<String>,
     /// The modules in the same USE cycle as this module, if there is such a cycle.
     cycle_members: Vec<u32>,
-    types_from: u32,
+    first_type: u32,
 }
 
 /// A symbol of a module.
 #[derive(Clone, Debug)]
-pub struct SharedSymbol {
+pub struct ModuleSymbol {
     /// The symbol's name in the module.
     pub name: String,
     /// The symbol's resolved properties.
-    pub facts: EntityProperties,
+    pub properties: EntityProperties,
     /// The symbol's attributes.
-    pub properties: Properties,
+    pub attributes: Properties,
 }
 
 /// The module that a USE statement refers to.
@@ -100,7 +100,7 @@ pub enum UseTarget {
     /// A module of the project.
     Module(u32),
     /// A known external module.
-    External(&'static External),
+    External(&'static ExternalLibrary),
     /// A module that was not found.
     Missing,
 }
@@ -114,9 +114,9 @@ impl UseTarget {
 
 /// The result of looking a name up in a module.
 #[derive(Clone, Copy, Debug)]
-pub enum LookUp<'a> {
+pub enum LookupResult<'a> {
     /// A symbol of a project module, with the id of that module.
-    Symbol(u32, &'a SharedSymbol),
+    Symbol(u32, &'a ModuleSymbol),
     /// A name from a known external module, with its value if it is a known constant.
     External(Option<i64>),
     /// The name was not found, but it may come from a used module that is missing.
@@ -125,16 +125,16 @@ pub enum LookUp<'a> {
     Absent,
 }
 
-impl LookUp<'_> {
+impl LookupResult<'_> {
     /// Returns the value of the name if it is an integer named constant whose value is known.
     pub(super) fn constant(self) -> Option<i64> {
         match self {
-            LookUp::Symbol(
+            LookupResult::Symbol(
                 _,
-                SharedSymbol { facts: EntityProperties { kind: SymbolKind::Parameter(value), .. }, .. },
+                ModuleSymbol { properties: EntityProperties { kind: SymbolKind::Parameter(value), .. }, .. },
             ) => *value,
-            LookUp::External(value) => value,
-            LookUp::Symbol(..) | LookUp::Doubtful | LookUp::Absent => None,
+            LookupResult::External(value) => value,
+            LookupResult::Symbol(..) | LookupResult::Doubtful | LookupResult::Absent => None,
         }
     }
 }
@@ -147,38 +147,38 @@ pub(super) enum NameSource<'a> {
         /// The module's id.
         id: u32,
         /// The symbol with the requested name that the module itself declares, if any.
-        own: Option<&'a SharedSymbol>,
+        own_symbol: Option<&'a ModuleSymbol>,
         /// Whether the module may declare names that were not seen.
-        is_open: bool,
+        is_incomplete: bool,
     },
     /// A library module: its description, the name in that module, and the module's name.
-    External(&'static External, &'a str, &'a str),
+    External(&'static ExternalLibrary, &'a str, &'a str),
     /// A missing module.
     Missing(&'a str),
 }
 
 /// A read-only view of a module index, which may still be under construction.
 #[derive(Clone, Copy)]
-pub(super) struct Tables<'a> {
-    base: Option<&'a Layer>,
-    own: &'a Layer,
+pub(super) struct IndexView<'a> {
+    base_layer: Option<&'a Layer>,
+    top_layer: &'a Layer,
 }
 
-impl<'a> Tables<'a> {
+impl<'a> IndexView<'a> {
     fn module(self, id: u32) -> Option<&'a ModuleEntry> {
-        let entry = match id.checked_sub(self.own.first_module) {
-            Some(position) => self.own.modules.get(position as usize),
-            None => self.base?.modules.get(id as usize),
+        let entry = match id.checked_sub(self.top_layer.first_module) {
+            Some(position) => self.top_layer.modules.get(position as usize),
+            None => self.base_layer?.modules.get(id as usize),
         };
         entry.inspect(|entry| entry.key.record())
     }
 
     fn module_named(self, name: &str, user: &Path) -> Option<u32> {
-        key(name).record();
-        self.own.names.find(name, user).or_else(|| self.base?.names.find(name, user))
+        name_key(name).record();
+        self.top_layer.names.find(name, user).or_else(|| self.base_layer?.names.find(name, user))
     }
 
-    fn target(self, name: &str, user: &Path) -> UseTarget {
+    fn use_target(self, name: &str, user: &Path) -> UseTarget {
         if let Some(id) = self.module_named(name, user) {
             return UseTarget::Module(id);
         }
@@ -198,7 +198,7 @@ impl<'a> Tables<'a> {
         let mut pending: SmallVec<[_; 8]> = smallvec![(module, name, host_view)];
         // Most lookups end at the first module. Keeping it out of the set avoids an allocation.
         let mut first = None;
-        key(name).record();
+        name_key(name).record();
         while let Some((id, name, host_view)) = pending.pop() {
             let Some(entry) = self.module(id) else { continue };
             let is_new = first.is_none_or(|first| first != (id, name) && seen.insert((id, name)));
@@ -210,13 +210,13 @@ impl<'a> Tables<'a> {
                 private_import_key(entry, name).record();
             }
             let own_symbol = entry.by_name.get(name).and_then(|&index| entry.symbols.get(index as usize));
-            visit(NameSource::Module { id, own: own_symbol, is_open: entry.is_open })?;
+            visit(NameSource::Module { id, own_symbol, is_incomplete: entry.is_incomplete })?;
             // The last pushed is visited first: a module's USE statements in order, then the host.
             pending.extend(entry.host.filter(|_| host_view).map(|host| (host, name, true)));
             for (declared, target) in entry.uses.iter().rev() {
-                let Some(remote) = declared.remote(name) else { continue };
+                let Some(remote) = declared.remote_name(name) else { continue };
                 if remote != name {
-                    key(remote).record();
+                    name_key(remote).record();
                 }
                 match target {
                     UseTarget::Module(used_module) => pending.push((*used_module, remote, false)),
@@ -230,16 +230,16 @@ impl<'a> Tables<'a> {
 
     /// Looks a name up in a module and the modules that it uses. With `host_view`, private names are visible too, as
     /// they are to a submodule.
-    fn find(self, module: u32, name: &'a str, host_view: bool) -> LookUp<'a> {
+    fn find(self, module: u32, name: &'a str, host_view: bool) -> LookupResult<'a> {
         let mut doubtful = false;
         let mut external = None;
         let outcome = self.visit_sources(module, name, host_view, |source| {
             match source {
-                NameSource::Module { id, own: Some(symbol), .. } => {
-                    return ControlFlow::Break(LookUp::Symbol(id, symbol));
+                NameSource::Module { id, own_symbol: Some(symbol), .. } => {
+                    return ControlFlow::Break(LookupResult::Symbol(id, symbol));
                 }
-                NameSource::Module { own: None, is_open, .. } => doubtful |= is_open,
-                NameSource::External(library, ..) if library.declares_anything() => doubtful = true,
+                NameSource::Module { own_symbol: None, is_incomplete: is_open, .. } => doubtful |= is_open,
+                NameSource::External(library, ..) if library.may_declare_anything() => doubtful = true,
                 NameSource::External(library, remote, _) if library.may_declare(remote) => external = Some(remote),
                 NameSource::External(..) => {}
                 NameSource::Missing(_) => doubtful = true,
@@ -248,41 +248,41 @@ impl<'a> Tables<'a> {
         });
         match (outcome, external) {
             (ControlFlow::Break(lookup), _) => lookup,
-            (_, Some(name)) => LookUp::External(external_constant(name)),
-            _ if doubtful => LookUp::Doubtful,
-            _ => LookUp::Absent,
+            (_, Some(name)) => LookupResult::External(external_constant(name)),
+            _ if doubtful => LookupResult::Doubtful,
+            _ => LookupResult::Absent,
         }
     }
 }
 
 impl ModuleIndex {
-    pub(super) fn tables(&self) -> Tables<'_> {
-        Tables { base: self.base.as_deref(), own: &self.own }
+    pub(super) fn view(&self) -> IndexView<'_> {
+        IndexView { base_layer: self.base_layer.as_deref(), top_layer: &self.top_layer }
     }
 
     /// Returns the module that `use name` refers to.
-    pub fn target(&self, name: &str) -> UseTarget {
-        self.tables().target(name, &self.user)
+    pub fn use_target(&self, name: &str) -> UseTarget {
+        self.view().use_target(name, &self.using_file)
     }
 
     /// Looks a name up among a module's public names. With `host_view`, private names are visible too, as they are to a
     /// submodule.
-    pub(super) fn find<'a>(&'a self, module: u32, name: &'a str, host_view: bool) -> LookUp<'a> {
-        self.tables().find(module, name, host_view)
+    pub(super) fn find<'a>(&'a self, module: u32, name: &'a str, host_view: bool) -> LookupResult<'a> {
+        self.view().find(module, name, host_view)
     }
 
     /// Returns the symbol that a module itself declares with this name, ignoring imported names.
-    pub(super) fn own_symbol(&self, module: u32, name: &str) -> Option<&SharedSymbol> {
-        let entry = self.tables().module(module)?;
-        key(name).record();
+    pub(super) fn own_symbol(&self, module: u32, name: &str) -> Option<&ModuleSymbol> {
+        let entry = self.view().module(module)?;
+        name_key(name).record();
         entry.symbols.get(*entry.by_name.get(name)? as usize)
     }
 
     /// Returns the missing module, if any, from which `module` may import `name`.
     pub(super) fn missing_source_of<'a>(&'a self, module: u32, name: &'a str) -> Option<&'a str> {
-        let outcome = self.tables().visit_sources(module, name, false, |source| match source {
+        let outcome = self.view().visit_sources(module, name, false, |source| match source {
             NameSource::Missing(module) => ControlFlow::Break(module),
-            NameSource::External(library, _, module) if library.declares_anything() => ControlFlow::Break(module),
+            NameSource::External(library, _, module) if library.may_declare_anything() => ControlFlow::Break(module),
             NameSource::External(..) | NameSource::Module { .. } => ControlFlow::Continue(()),
         });
         outcome.break_value()
@@ -290,16 +290,16 @@ impl ModuleIndex {
 
     /// Returns a derived type of a module.
     pub(super) fn derived_type(&self, id: TypeId) -> Option<&DerivedTypeTable> {
-        let table = match id.raw().checked_sub(self.own.first_type) {
-            Some(position) => self.own.types.get(position as usize),
-            None => self.base.as_ref()?.types.get(id.index()),
+        let table = match id.raw().checked_sub(self.top_layer.first_type) {
+            Some(position) => self.top_layer.types.get(position as usize),
+            None => self.base_layer.as_ref()?.types.get(id.index()),
         };
-        table.inspect(|table| key(&table.name).record())
+        table.inspect(|table| name_key(&table.name).record())
     }
 
     /// Returns the number of derived types, which is the first free id.
     pub(super) fn type_count(&self) -> u32 {
-        self.own.first_type + self.own.types.len() as u32
+        self.top_layer.first_type + self.top_layer.types.len() as u32
     }
 
     /// Returns whether some file has an external function of this name.
@@ -314,27 +314,27 @@ impl ModuleIndex {
     }
 
     fn external_function(&self, name: &str) -> Option<&ExternalFile> {
-        key(name).record();
-        let layers = [Some(&self.own), self.base.as_ref()];
+        name_key(name).record();
+        let layers = [Some(&self.top_layer), self.base_layer.as_ref()];
         layers.into_iter().flatten().find_map(|layer| layer.external_functions.get(name))
     }
 
     /// Returns the name and file of a module.
-    pub(super) fn module(&self, id: u32) -> Option<(&str, &Path)> {
-        self.tables().module(id).map(|entry| (entry.name.as_str(), entry.file.as_path()))
+    pub(super) fn module_name_and_file(&self, id: u32) -> Option<(&str, &Path)> {
+        self.view().module(id).map(|entry| (entry.name.as_str(), entry.file.as_path()))
     }
 
     /// Returns the name of a module.
     pub fn module_name(&self, id: u32) -> Option<&str> {
-        self.tables().module(id).map(|entry| entry.name.as_str())
+        self.view().module(id).map(|entry| entry.name.as_str())
     }
 
     /// Returns the cycle of USE statements as text (`a -> b -> a`), if it contains the module `used_module` and `user` is its
     /// alphabetically first module. The cycle may pass through modules of other files.
-    pub(super) fn cycle(&self, user: &str, used_module: &str) -> Option<&str> {
-        [user, used_module].map(key).into_iter().for_each(FactKey::record);
-        [Some(&self.own), self.base.as_ref()].into_iter().flatten().find_map(|layer| {
-            let id_of = |name: &str| layer.names.find(name, &self.user);
+    pub(super) fn use_cycle(&self, user: &str, used_module: &str) -> Option<&str> {
+        [user, used_module].map(name_key).into_iter().for_each(FactKey::record);
+        [Some(&self.top_layer), self.base_layer.as_ref()].into_iter().flatten().find_map(|layer| {
+            let id_of = |name: &str| layer.names.find(name, &self.using_file);
             let entry = layer.modules.get((id_of(user)? - layer.first_module) as usize)?;
             entry
                 .cycle
@@ -346,15 +346,15 @@ impl ModuleIndex {
     /// Returns the file that defines a module. Returns `None` if the project has no such module, or if several
     /// different modules with this name are equally near.
     pub(super) fn file_of_module(&self, module: &str) -> Option<&Path> {
-        let tables = self.tables();
-        let file = &tables.module(tables.module_named(module, &self.user)?)?.file;
+        let tables = self.view();
+        let file = &tables.module(tables.module_named(module, &self.using_file)?)?.file;
         (!file.as_os_str().is_empty()).then_some(file)
     }
 
     /// Returns the modules of the project that a module uses directly, in order.
     pub(super) fn used_modules(&self, module: &str) -> Vec<&str> {
-        let tables = self.tables();
-        let Some(entry) = tables.module_named(module, &self.user).and_then(|id| tables.module(id)) else {
+        let tables = self.view();
+        let Some(entry) = tables.module_named(module, &self.using_file).and_then(|id| tables.module(id)) else {
             return Vec::new();
         };
         uses_key(entry).record();

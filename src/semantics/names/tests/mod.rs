@@ -15,10 +15,10 @@ use crate::names::*;
 
 /// Parses free-form source.
 fn tree_of(text: &str) -> Tree {
-    file("test.f90", text)
+    parse_file("test.f90", text)
 }
 
-fn file(path: &str, text: &str) -> Tree {
+fn parse_file(path: &str, text: &str) -> Tree {
     nesting::parse(prescan::prescan(path, text.as_bytes().to_vec(), &PrescanOptions::default()))
 }
 
@@ -29,11 +29,11 @@ struct Case {
 }
 
 fn case(text: &str) -> Case {
-    among(&[text], text)
+    case_in_project(&[text], text)
 }
 
 /// Resolves a text in a project of other texts.
-fn among(project: &[&str], text: &str) -> Case {
+fn case_in_project(project: &[&str], text: &str) -> Case {
     let index = ModuleIndex::new(project.iter().flat_map(|text| summarise(&tree_of(text))));
     resolve_in(tree_of(text), &index)
 }
@@ -81,7 +81,7 @@ impl Case {
     /// Returns the constant value of the right side of the assignment that contains `pattern`.
     fn value(&self, pattern: &str) -> Option<i64> {
         let (id, value) = self.assignment(pattern);
-        self.resolved.constant(&self.tree, id, value)
+        self.resolved.integer_constant(&self.tree, id, value)
     }
 
     /// Returns the symbol of `name` in the statement that contains `pattern`.
@@ -128,9 +128,9 @@ fn every_declaration_of_a_shape_makes_an_array() {
     }
     assert_eq!(case.class("x = f"), PartClass::Scalar);
     let dummy = case.symbol("x = d(1)", "d");
-    assert!(dummy.is_dummy && dummy.declared.is_some());
+    assert!(dummy.is_dummy && dummy.declaration_span.is_some());
     assert_eq!(dummy.shape.as_ref().expect("an array").bounds, [Bounds { lower: Some(1), upper: None }]);
-    assert!(case.symbol("x = h(1)", "h").in_common && case.symbol("x = cray(1,1)", "cray").equivalenced);
+    assert!(case.symbol("x = h(1)", "h").in_common && case.symbol("x = cray(1,1)", "cray").is_equivalenced);
 }
 
 #[test]
@@ -208,7 +208,7 @@ fn an_undeclared_name_assigned_with_parentheses_is_an_array() {
     assert_eq!(case.class("y = u(1, 2)"), ARRAY_2);
     assert_eq!((case.class("y = v"), case.class("y = w")), (ARRAY_1, ARRAY_1));
     let array = case.symbol("y = u(1, 2)", "u");
-    assert!(array.declared.is_none() && array.shape.is_some() && matches!(array.kind, SymbolKind::Variable));
+    assert!(array.declaration_span.is_none() && array.shape.is_some() && matches!(array.kind, SymbolKind::Variable));
 }
 
 #[test]
@@ -275,7 +275,7 @@ fn components_follow_types_inheritance_and_modules() {
           procedure :: area
         end type
         end module";
-    let case = among(
+    let case = case_in_project(
         &["module user; use shapes, only: thing => cell; end module", types],
         "subroutine s(c, d)
         use user
@@ -300,7 +300,7 @@ fn components_follow_types_inheritance_and_modules() {
 #[test]
 fn dec_records_have_components() {
     let case = resolve_in(
-        file(
+        parse_file(
             "test.f",
             "      subroutine s
       structure /point/
@@ -420,7 +420,7 @@ fn every_name_has_a_symbol_and_the_dump_is_stable() {
     for (id, statement) in case.tree.statements.iter_enumerated() {
         for (name, access) in accesses(&case.tree.names, &statement.kind) {
             let is_known = case.resolved.symbol_at(id, name).is_some();
-            assert!(is_known || !access.is_of_object(), "{}", case.tree.names.text(name));
+            assert!(is_known || !access.is_object_access(), "{}", case.tree.names.text(name));
         }
     }
     let dump = case.resolved.dump(&case.tree);
@@ -467,7 +467,7 @@ impl<'t> StatementVisitor<'t> for Accesses<'t> {
         walk_statement(self, &action.kind);
     }
 
-    fn not_understood(&mut self) {
+    fn unparsed_statement(&mut self) {
         panic!("a statement that was not understood");
     }
 }

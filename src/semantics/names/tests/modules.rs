@@ -24,14 +24,14 @@ fn modules_resolve_in_any_order_of_files() {
         k1 = h; k2 = twice; k3 = width; k4 = hidden; x = f(1); x = field(1)
         end";
     for project in [[SIZES, CHAIN], [CHAIN, SIZES]] {
-        let case = among(&project, text);
+        let case = case_in_project(&project, text);
         assert_eq!((case.value("k1"), case.value("k2"), case.value("k3")), (Some(2), Some(4), Some(13)));
         assert_eq!(case.value("k4"), None);
         assert_eq!((case.class("x = f("), case.class("x = field")), (ARRAY_1, PartClass::Function));
         assert!(case.symbol("x = f(", "f").use_associated && case.notes().is_empty());
     }
     let only_list_case =
-        among(&[SIZES, CHAIN], "program p\nuse chain, only: twice\nk1 = twice; k2 = h; k3 = width\nend");
+        case_in_project(&[SIZES, CHAIN], "program p\nuse chain, only: twice\nk1 = twice; k2 = h; k3 = width\nend");
     assert_eq!(
         (only_list_case.value("k1"), only_list_case.value("k2"), only_list_case.value("k3")),
         (Some(4), None, None)
@@ -44,8 +44,8 @@ fn a_file_prefers_its_own_modules() {
         program p; use sizes
         k = halo
         end";
-    assert_eq!(among(&[SIZES, text], text).value("k = "), Some(7));
-    assert_eq!(among(&[SIZES], text).value("k = "), Some(7));
+    assert_eq!(case_in_project(&[SIZES, text], text).value("k = "), Some(7));
+    assert_eq!(case_in_project(&[SIZES], text).value("k = "), Some(7));
 }
 
 #[test]
@@ -85,15 +85,15 @@ fn module_cycles_are_cut_and_recorded_once() {
     let text = "program p; use ring_one
         k1 = n1; k2 = n2; k3 = m1; k4 = m2
         end";
-    let case = among(&[first_module, two], text);
+    let case = case_in_project(&[first_module, two], text);
     assert_eq!((case.value("k1"), case.value("k2")), (None, None));
     assert_eq!((case.value("k3"), case.value("k4")), (Some(5), Some(6)));
     assert!(case.notes().is_empty());
     let cycle = NameNote::CircularUse("ring_one -> ring_two -> ring_one".into());
-    assert_eq!(among(&[first_module, two], first_module).notes(), [&cycle]);
-    assert!(among(&[first_module, two], two).notes().is_empty());
+    assert_eq!(case_in_project(&[first_module, two], first_module).notes(), [&cycle]);
+    assert!(case_in_project(&[first_module, two], two).notes().is_empty());
     let self_use = "module me; use me; end module";
-    assert_eq!(among(&[self_use], self_use).notes(), [&NameNote::CircularUse("me -> me".into())]);
+    assert_eq!(case_in_project(&[self_use], self_use).notes(), [&NameNote::CircularUse("me -> me".into())]);
 }
 
 #[test]
@@ -118,12 +118,12 @@ fn submodules_see_private_names_of_their_ancestors() {
         j = m + n
         end subroutine
         end submodule";
-    let case = among(&[leaf, child, parent], child);
+    let case = case_in_project(&[leaf, child, parent], child);
     assert_eq!((case.class("x = a("), case.class("x = data")), (ARRAY_1, ARRAY_1));
     let k = case.symbol("x = a(", "k");
     assert!(k.is_dummy && k.intent == Some(camfort_syntax::Intent::In));
-    assert_eq!(among(&[leaf, child, parent], leaf).value("j = "), Some(7));
-    let orphan_case = among(&[], leaf);
+    assert_eq!(case_in_project(&[leaf, child, parent], leaf).value("j = "), Some(7));
+    let orphan_case = case_in_project(&[], leaf);
     assert_eq!(orphan_case.notes(), [&NameNote::ModuleNotFound("tree:branch".into())]);
 }
 
@@ -138,7 +138,8 @@ fn generic_names_and_constructors_may_share_a_name() {
         real function area_box(b); type(box), intent(in) :: b; end function
         real function area_none(); end function
         end module";
-    let case = among(&[module], "program p\nuse m\ntype(box) b\nb = box(1); x = area(b); x = area_box(b)\nend");
+    let case =
+        case_in_project(&[module], "program p\nuse m\ntype(box) b\nb = box(1); x = area(b); x = area_box(b)\nend");
     assert_eq!(case.class("b = box"), PartClass::StructureConstructor);
     assert_eq!((case.class("x = area(b)"), case.class("x = area_box")), (PartClass::Function, PartClass::Function));
     let SymbolKind::Generic { specifics, .. } = &case.symbol("x = area(b)", "area").kind else { panic!() };
@@ -146,7 +147,7 @@ fn generic_names_and_constructors_may_share_a_name() {
     let SymbolKind::Function { interface: Some(interface) } = &case.symbol("x = area(b)", "area_box").kind else {
         panic!()
     };
-    assert_eq!(interface.dummies[0].properties.intent, Some(camfort_syntax::Intent::In));
+    assert_eq!(interface.dummies[0].attributes.intent, Some(camfort_syntax::Intent::In));
 }
 
 #[test]

@@ -28,7 +28,7 @@ fn associate_names_have_the_shape_of_their_selectors() {
     assert_eq!(case.class("z = p"), ARRAY_1);
     let whole_array = case.symbol("x = whole", "whole");
     assert_eq!(whole_array.shape.as_ref().map(|shape| shape.bounds[1].lower), Some(Some(0)));
-    assert!(matches!(whole_array.kind, SymbolKind::AssociateName { whole: Some(_), index: 1, .. }));
+    assert!(matches!(whole_array.kind, SymbolKind::AssociateName { whole_variable: Some(_), index: 1, .. }));
 }
 
 #[test]
@@ -157,8 +157,8 @@ fn names_of_scopes_that_nest_deeply_are_found() {
             let mut next_scope = Some(scope);
             let mut expected = None;
             while let (Some(id), None) = (next_scope, expected) {
-                expected = resolved.maps[id].get(&name).copied();
-                next_scope = resolved.scope_seen_from(id, name);
+                expected = resolved.symbols_by_scope[id].get(&name).copied();
+                next_scope = resolved.visible_host_scope(id, name);
             }
             assert_eq!(resolved.find(scope, name), expected);
             resolved_count += usize::from(expected.is_some());

@@ -58,7 +58,7 @@ fn components_of_an_unnamed_type_are_matched_by_path() {
         type, extends(gone) :: h; type(far) known; end type
         type(h) half
         end module";
-    let case = among(&[halves], text);
+    let case = case_in_project(&[halves], text);
     assert_eq!(case.classes("x = pool%map"), [SCALAR, ARRAY_1]);
     assert_eq!(case.classes("x = pool%cell"), [SCALAR, ARRAY_1, SCALAR, ARRAY_1]);
     assert_eq!(case.classes("x = half%w"), [SCALAR, ARRAY_1]);

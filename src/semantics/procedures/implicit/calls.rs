@@ -12,7 +12,7 @@ use camfort_syntax::visit::{Access, walk_expressions, walk_references, walk_sube
 use camfort_syntax::{Expression, ExpressionKind, Intent, Reference, StatementId, StatementKind, Tree, UnitKind, jump};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::{PlacedEffects, is_definable};
+use super::{LocatedEffects, is_definable};
 use crate::flow::ImplicitEffect;
 use crate::flow::may_jump;
 use crate::names::{
@@ -22,7 +22,7 @@ use crate::names::{
 use crate::procedures::FileProcedures;
 
 /// Returns the implicit calls of a file.
-pub(super) fn effects(file: &FileProcedures<'_>) -> PlacedEffects {
+pub(super) fn effects(file: &FileProcedures<'_>) -> LocatedEffects {
     let (tree, resolved) = (file.tree, file.resolved);
     let has_cray_pointers =
         tree.statements.iter().any(|statement| matches!(statement.kind, StatementKind::CrayPointer(_)));
@@ -58,7 +58,7 @@ impl<'t> CallFinder<'t> {
             let outlives_scope = variable.is_pointer || variable.is_saved || variable.use_associated;
             if outlives_scope
                 || variable.is_dummy && variable.intent != Some(Intent::Out)
-                || !self.is_finalised(variable.type_)
+                || !self.has_impure_finaliser(variable.type_)
             {
                 continue;
             }
@@ -78,7 +78,7 @@ impl<'t> CallFinder<'t> {
             } else if scopes.insert(variable.scope) {
                 let is_block = matches!(resolved.scope_kind(variable.scope), ScopeKind::Block(_));
                 let may_leave = |id: &StatementId| {
-                    let kind = tree.statements[*id].kind.executed();
+                    let kind = tree.statements[*id].kind.executed_statement();
                     let may_leave_block = is_block && (matches!(kind, jump!()) || may_jump(tree, *id));
                     tree.unit_of[*id] == tree.unit_of[first]
                         && (matches!(kind, StatementKind::Return(_)) || may_leave_block)
@@ -93,28 +93,28 @@ impl<'t> CallFinder<'t> {
     fn has_call(&mut self, id: StatementId) -> bool {
         let (tree, resolved) = (self.tree, self.resolved);
         let (types, kind) = (ExpressionContext { tree, resolved, statement: id }, &tree.statements[id].kind);
-        let mut has_call = matches!(kind.executed(), StatementKind::Assignment { target, value }
-            if self.assignment_calls(types, target, value));
-        walk_expressions(&tree.names, kind, &mut |expression| has_call |= self.operation_calls(types, expression));
+        let mut has_call = matches!(kind.executed_statement(), StatementKind::Assignment { target, value }
+            if self.assignment_has_call(types, target, value));
+        walk_expressions(&tree.names, kind, &mut |expression| has_call |= self.operation_has_call(types, expression));
         walk_references(&tree.names, kind, &mut |reference, access| {
-            has_call |= self.access_calls(id, reference, access)
+            has_call |= self.access_has_call(id, reference, access)
         });
         has_call
     }
 
     /// Returns whether an assignment is defined, assigns a component by a defined assignment, or finalises its target.
-    fn assignment_calls(&mut self, types: ExpressionContext<'_>, target: &Reference, value: &Expression) -> bool {
+    fn assignment_has_call(&mut self, types: ExpressionContext<'_>, target: &Reference, value: &Expression) -> bool {
         let type_ = self.resolved.type_of(self.tree, types.statement, target);
         let mut operands = self.contained_types(type_).as_ref().clone();
         if operands.is_empty() && !types.is_defined_assignment(target, value) {
             return false;
         }
         operands.extend(self.operand_types(types.statement, value));
-        self.is_finalised(type_) || self.has_impure_overload(types.statement, "=", &operands)
+        self.has_impure_finaliser(type_) || self.has_impure_overload(types.statement, "=", &operands)
     }
 
     /// Returns whether an expression applies a defined operation to its direct operands.
-    fn operation_calls(&mut self, types: ExpressionContext<'_>, expression: &Expression) -> bool {
+    fn operation_has_call(&mut self, types: ExpressionContext<'_>, expression: &Expression) -> bool {
         let operators: Vec<OperatorName> = if let ExpressionKind::Unary(operator, operand) = &expression.kind
             && types.is_defined_unary(*operator, operand)
         {
@@ -130,19 +130,19 @@ impl<'t> CallFinder<'t> {
         let mut spellings = operators.into_iter().flat_map(|operator| operator.spellings(names));
         // A missing module may define the operator.
         spellings.any(|name| {
-            !self.generic(types.statement, &name).is_complete
+            !self.generic_specifics(types.statement, &name).is_complete
                 || self.has_impure_overload(types.statement, &name, &operands)
         })
     }
 
     /// Returns whether an access transfers an object by defined input/output, finalises it, or defines a Cray pointee.
-    fn access_calls(&mut self, id: StatementId, reference: &Reference, access: Access) -> bool {
+    fn access_has_call(&mut self, id: StatementId, reference: &Reference, access: Access) -> bool {
         let (tree, resolved) = (self.tree, self.resolved);
         let type_ = || resolved.type_of(tree, id, reference);
         let first = reference.parts[0].name.name;
         let is_pointee = |symbol| {
             let variable = resolved.symbol(symbol);
-            variable.equivalenced && (self.has_cray_pointers || variable.use_associated)
+            variable.is_equivalenced && (self.has_cray_pointers || variable.use_associated)
         };
         if is_definable(access) && resolved.symbol_at(id, first).is_some_and(is_pointee) {
             return true;
@@ -155,9 +155,9 @@ impl<'t> CallFinder<'t> {
         }
         if access == Access::Called && tree.names.text(first) == "move_alloc" {
             let mut arguments = reference.arguments().filter_map(|argument| as_reference(argument.expression()?));
-            return arguments.any(|variable| self.is_finalised(resolved.type_of(tree, id, variable)));
+            return arguments.any(|variable| self.has_impure_finaliser(resolved.type_of(tree, id, variable)));
         }
-        access == Access::Deallocated && self.is_finalised(type_())
+        access == Access::Deallocated && self.has_impure_finaliser(type_())
     }
 
     /// Returns the derived types of the references in an expression, with the types that they contain.
@@ -174,7 +174,7 @@ impl<'t> CallFinder<'t> {
     /// Returns whether a generic interface or a generic binding with this name may invoke an impure procedure.
     /// `operands` holds the derived types that the operands may have.
     fn has_impure_overload(&mut self, id: StatementId, name: &str, operands: &BTreeSet<TypeId>) -> bool {
-        let (resolved, generic) = (self.resolved, self.generic(id, name));
+        let (resolved, generic) = (self.resolved, self.generic_specifics(id, name));
         let may_apply = |procedure: &&SpecificProcedure<'_>| {
             let dummies = procedure.interface.iter().flat_map(|interface| &interface.dummies);
             let mut structures = dummies.filter_map(|dummy| dummy.type_?.derived()).peekable();
@@ -189,13 +189,13 @@ impl<'t> CallFinder<'t> {
     }
 
     /// Returns the specific procedures that a generic name has in a statement.
-    fn generic(&mut self, id: StatementId, name: &str) -> &Specifics<'t> {
+    fn generic_specifics(&mut self, id: StatementId, name: &str) -> &Specifics<'t> {
         let (tree, resolved, scope) = (self.tree, self.resolved, self.resolved.scope_of(id));
         self.generics.entry((scope, name.to_owned())).or_insert_with(|| resolved.specifics(tree, scope, name))
     }
 
     /// Returns whether the finalisation of an object may invoke an impure procedure.
-    fn is_finalised(&mut self, type_: Option<SymbolType>) -> bool {
+    fn has_impure_finaliser(&mut self, type_: Option<SymbolType>) -> bool {
         self.contained_types(type_).iter().flat_map(|&id| self.resolved.final_procedures(id)).any(is_impure)
     }
 

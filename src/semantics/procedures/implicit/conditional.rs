@@ -2,17 +2,17 @@
 //! so each group of adjacent lines is parsed separately, and its names are looked up at the next statement.
 
 use camfort_source::{Comment, is_conditional_line};
-use camfort_syntax::intrinsics::{self, OPENMP};
+use camfort_syntax::intrinsics::{self, OPENMP_PREFIXES};
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{ExpressionKind, Name, Reference, Statement, StatementId, StatementKind, Tree, declarative};
 
-use super::{PlacedEffects, is_definable, may_reallocate};
+use super::{LocatedEffects, is_definable, may_reallocate};
 use crate::flow::{ImplicitEffect, names_in_text};
 use crate::names::{PartClass, SymbolId};
 use crate::procedures::{FileProcedures, parse_fragment};
 
 /// Returns the effects of the conditional lines of a file.
-pub(super) fn effects(file: &FileProcedures<'_>) -> PlacedEffects {
+pub(super) fn effects(file: &FileProcedures<'_>) -> LocatedEffects {
     let tree = file.tree;
     let is_conditional = |comment: &&Comment| is_conditional_line(tree.source.texts.bytes(comment.span));
     let lines: Vec<&Comment> = tree.source.comments.iter().filter(is_conditional).collect();
@@ -29,12 +29,12 @@ pub(super) fn effects(file: &FileProcedures<'_>) -> PlacedEffects {
         let ends_branch = |statement: &Statement| {
             matches!(statement.kind, StatementKind::Else(_) | StatementKind::ElseIf(..) | StatementKind::End { .. })
         };
-        if group.iter().any(|line| !line.own_line) {
+        if group.iter().any(|line| !line.has_own_line) {
             lines.effects.extend(file.named_changes(next - 1..next));
         } else if fragment.statements.iter().any(ends_branch) && tree.unit_of[previous] == tree.unit_of[next] {
             lines.effects.extend(file.named_changes(previous..next));
         }
-        placed_effects.extend(lines.effects.into_iter().map(|effect| (file.reached_before(next), effect)));
+        placed_effects.extend(lines.effects.into_iter().map(|effect| (file.next_reached_statement(next), effect)));
         previous = next;
     }
     placed_effects
@@ -64,7 +64,7 @@ struct ConditionalLines<'a, 't> {
 impl ConditionalLines<'_, '_> {
     fn statement(&mut self, statement: &Statement) {
         use StatementKind as Kind;
-        let (fragment, kind) = (self.fragment, statement.kind.executed());
+        let (fragment, kind) = (self.fragment, statement.kind.executed_statement());
         if matches!(kind, declarative!()) {
             return;
         }
@@ -118,10 +118,10 @@ impl ConditionalLines<'_, '_> {
     fn calls_procedure(&self, reference: &Reference, access: Access) -> bool {
         let first = &reference.parts[0];
         let name = self.fragment.names.text(first.name.name);
-        if intrinsics::procedure(name).is_some() || OPENMP.iter().any(|prefix| name.starts_with(prefix)) {
+        if intrinsics::procedure(name).is_some() || OPENMP_PREFIXES.iter().any(|prefix| name.starts_with(prefix)) {
             return false;
         }
-        let class = self.symbol(first.name.name).map(|symbol| self.file.resolved.class_of(symbol, first));
+        let class = self.symbol(first.name.name).map(|symbol| self.file.resolved.classify_first_part(symbol, first));
         let is_data = matches!(class, Some(PartClass::Array { .. } | PartClass::Substring));
         access == Access::Called || !first.lists.is_empty() && !is_data
     }

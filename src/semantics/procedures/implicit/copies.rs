@@ -8,8 +8,8 @@ use camfort_syntax::directives::{DirectiveApi, DirectiveRegion, Directives, Pars
 use camfort_syntax::{DoControl, StatementId, StatementKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::PlacedEffects;
-use crate::flow::{ImplicitEffect, canonical};
+use super::LocatedEffects;
+use crate::flow::{ImplicitEffect, canonical_symbol};
 use crate::names::SymbolId;
 use crate::procedures::{FileProcedures, Sharing, listed_names};
 
@@ -17,7 +17,7 @@ use crate::procedures::{FileProcedures, Sharing, listed_names};
 const MAX_DEPTH: usize = 32;
 
 /// Returns the effects at the start and at the end of each construct of a file.
-pub(super) fn effects(file: &FileProcedures<'_>) -> PlacedEffects {
+pub(super) fn effects(file: &FileProcedures<'_>) -> LocatedEffects {
     let directives = Directives::parse(file.tree);
     let mut placed_effects = Vec::new();
     for region in &directives.regions {
@@ -26,12 +26,12 @@ pub(super) fn effects(file: &FileProcedures<'_>) -> PlacedEffects {
             continue;
         }
         let directive = &directives.all[region.directive];
-        let (start, end) = (region.statements.start, file.reached_before(region.statements.end));
+        let (start, end) = (region.statements.start, file.next_reached_statement(region.statements.end));
         let mut clause_names: FxHashMap<SymbolId, &str> = FxHashMap::default();
         for clause in directive.clauses.iter().filter(|clause| Sharing::from_clause(clause.name).is_some()) {
             for name in listed_names(file.tree, clause) {
                 let Some(symbol) = file.resolved.symbol_at(start, name.name) else { continue };
-                clause_names.insert(canonical(file.resolved, symbol), clause.name);
+                clause_names.insert(canonical_symbol(file.resolved, symbol), clause.name);
                 if matches!(clause.name, "private" | "lastprivate" | "reduction" | "in_reduction") {
                     placed_effects.extend(file.change(symbol, false).map(|change| (start, change)));
                 }
@@ -62,8 +62,8 @@ pub(super) fn effects(file: &FileProcedures<'_>) -> PlacedEffects {
 /// Returns whether a construct may run on a device, which has its own copies of variables.
 fn is_offloaded(directive: &ParsedDirective) -> bool {
     match directive.api {
-        DirectiveApi::OpenMp => directive.has(Target),
-        DirectiveApi::OpenAcc => [Parallel, Kernels, Serial].into_iter().any(|leaf| directive.has(leaf)),
+        DirectiveApi::OpenMp => directive.has_leaf(Target),
+        DirectiveApi::OpenAcc => [Parallel, Kernels, Serial].into_iter().any(|leaf| directive.has_leaf(leaf)),
     }
 }
 
@@ -71,7 +71,7 @@ fn is_offloaded(directive: &ParsedDirective) -> bool {
 fn copies_by_default(directives: &Directives, directive: &ParsedDirective) -> bool {
     match directive.clause("default").and_then(|clause| clause.references().next()) {
         Some(word) => matches!(directives.names.text(word.parts[0].name.name), "private" | "firstprivate"),
-        None => directive.has(Task) || directive.has(Taskloop),
+        None => directive.has_leaf(Task) || directive.has_leaf(Taskloop),
     }
 }
 
@@ -89,7 +89,7 @@ fn private_counters(
         else {
             return None;
         };
-        Some(canonical(file.resolved, file.resolved.symbol_at(id, variable.as_name()?.name)?))
+        Some(canonical_symbol(file.resolved, file.resolved.symbol_at(id, variable.as_name()?.name)?))
     };
     (region.statements.start.index()..region.statements.end.index()).map(StatementId::new).filter_map(counter).collect()
 }

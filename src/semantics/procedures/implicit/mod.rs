@@ -23,19 +23,19 @@ use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{Intent, Reference, StatementId, UnitId};
 
 use super::file::FileProcedures;
-use crate::flow::{Effects, FlowPosition, ImplicitEffect, canonical};
+use crate::flow::{Effects, FlowPosition, ImplicitEffect, canonical_symbol};
 use crate::names::{SymbolId, SymbolKind};
 
 /// Implicit effects, each with the statement that it precedes.
-type PlacedEffects = Vec<(StatementId, ImplicitEffect)>;
+type LocatedEffects = Vec<(StatementId, ImplicitEffect)>;
 
 impl FileProcedures<'_> {
     /// Returns the implicit effects just before the statements in a range, in order.
     pub fn implicit_effects(&self, statements: RangeInclusive<StatementId>) -> &[(StatementId, ImplicitEffect)] {
-        let all_effects = self.implicit.get_or_init(|| {
-            let causes: [fn(&FileProcedures<'_>) -> PlacedEffects; 4] =
+        let all_effects = self.implicit_effects.get_or_init(|| {
+            let causes: [fn(&FileProcedures<'_>) -> LocatedEffects; 4] =
                 [calls::effects, copies::effects, conditional::effects, recursion::effects];
-            let mut placed_effects: PlacedEffects = causes.iter().flat_map(|effects| effects(self)).collect();
+            let mut placed_effects: LocatedEffects = causes.iter().flat_map(|effects| effects(self)).collect();
             placed_effects.sort_unstable();
             placed_effects.dedup();
             placed_effects
@@ -60,7 +60,7 @@ impl FileProcedures<'_> {
 
     /// Returns the statement that control reaches from the place just before `next`. That is `next` itself, unless it
     /// begins another branch, as ELSE does.
-    fn reached_before(&self, next: StatementId) -> StatementId {
+    fn next_reached_statement(&self, next: StatementId) -> StatementId {
         let construct = self.tree.construct_of.get(next).copied().flatten().map(|id| &self.tree.constructs[id]);
         let branching =
             construct.filter(|construct| construct.headers.binary_search(&next).is_ok_and(|index| index > 0));
@@ -83,7 +83,7 @@ impl FileProcedures<'_> {
 
     /// Returns a change of a variable, or `None` if the symbol is not a variable that can change.
     fn change(&self, symbol: SymbolId, may_reallocate: bool) -> Option<ImplicitEffect> {
-        let symbol = canonical(self.resolved, symbol);
+        let symbol = canonical_symbol(self.resolved, symbol);
         let variable = self.resolved.symbol(symbol);
         let is_variable =
             matches!(variable.kind, SymbolKind::Variable | SymbolKind::AssociateName { .. } | SymbolKind::Unknown);
@@ -95,7 +95,7 @@ impl FileProcedures<'_> {
 /// Returns whether an access may define its variable during execution.
 fn is_definable(access: Access) -> bool {
     let is_declaration = matches!(access, Access::Initialized | Access::Equivalenced);
-    access.is_of_variable() && !is_declaration || access == Access::Argument
+    access.requires_variable() && !is_declaration || access == Access::Argument
 }
 
 /// Returns whether an access that defines a variable may also change its allocation or association.

@@ -5,13 +5,13 @@ use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{Prefix, StatementId, StatementKind, UnitId};
 use rustc_hash::FxHashSet;
 
-use super::PlacedEffects;
+use super::LocatedEffects;
 use crate::flow::ImplicitEffect;
 use crate::names::{PartClass, SymbolId, SymbolKind};
 use crate::procedures::FileProcedures;
 
 /// Returns the changes of saved variables by the calls of recursive procedures and of their internal procedures.
-pub(super) fn effects(file: &FileProcedures<'_>) -> PlacedEffects {
+pub(super) fn effects(file: &FileProcedures<'_>) -> LocatedEffects {
     let mut placed_effects = Vec::new();
     for (id, unit) in file.tree.units.iter_enumerated() {
         let Some(subprogram) = file.subprogram(id) else { continue };
@@ -23,7 +23,7 @@ pub(super) fn effects(file: &FileProcedures<'_>) -> PlacedEffects {
         let mut changes: Vec<ImplicitEffect> = file.named_changes(unit.first..unit.last).into_iter().collect();
         changes.retain(|change| change.variable().is_some_and(|symbol| saved.contains(&symbol)));
         let statements = (unit.first.index()..unit.last.index()).map(StatementId::new);
-        for effect_statement in statements.filter_map(|statement| place_of_calls(file, statement)) {
+        for effect_statement in statements.filter_map(|statement| call_effect_statement(file, statement)) {
             placed_effects.extend(changes.iter().map(|&change| (effect_statement, change)));
         }
     }
@@ -48,7 +48,7 @@ fn saved_variables(file: &FileProcedures<'_>, unit: UnitId) -> FxHashSet<SymbolI
 
 /// Returns the statement before which the effects of the calls in a statement are visible, or `None` if it has no
 /// calls.
-fn place_of_calls(file: &FileProcedures<'_>, id: StatementId) -> Option<StatementId> {
+fn call_effect_statement(file: &FileProcedures<'_>, id: StatementId) -> Option<StatementId> {
     let (tree, resolved, statement) = (file.tree, file.resolved, &file.tree.statements[id]);
     let mut has_call = false;
     walk_references(&tree.names, &statement.kind, &mut |reference, access| {
@@ -58,6 +58,7 @@ fn place_of_calls(file: &FileProcedures<'_>, id: StatementId) -> Option<Statemen
             && (access == Access::Called || resolved.classify(tree, id, reference).contains(&PartClass::Function));
     });
     // A CALL evaluates its arguments first. A labelled statement may end a loop, so its successor is not the next one.
-    let is_plain_call = matches!(statement.kind.executed(), StatementKind::Call { .. }) && statement.label.is_none();
-    has_call.then(|| if is_plain_call { file.reached_before(id + 1) } else { id })
+    let is_plain_call =
+        matches!(statement.kind.executed_statement(), StatementKind::Call { .. }) && statement.label.is_none();
+    has_call.then(|| if is_plain_call { file.next_reached_statement(id + 1) } else { id })
 }

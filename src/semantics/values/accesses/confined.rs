@@ -11,7 +11,7 @@ impl FileAccesses<'_> {
     /// alias or by another procedure.
     pub fn is_confined(&self, id: UnitId, symbol: SymbolId) -> bool {
         let (variable, bounds) = (self.procedures.resolved.symbol(symbol), &self.procedures.tree.units[id]);
-        let is_shared = variable.in_common || variable.equivalenced || variable.is_pointer || variable.is_target;
+        let is_shared = variable.in_common || variable.is_equivalenced || variable.is_pointer || variable.is_target;
         let mut inner = self.contained(id).iter().flat_map(|&inner| &self.unit(inner).accesses);
         matches!(variable.kind, SymbolKind::Variable)
             && self.procedures.is_local(id, variable)
@@ -33,17 +33,17 @@ impl FileAccesses<'_> {
 impl UnitAccesses {
     /// Tests whether a read is part of a subscript or substring range.
     pub fn is_subscript(&self, read: &DataAccess) -> bool {
-        let accesses = self.within(read.statement..=read.statement);
+        let accesses = self.accesses_in(read.statement..=read.statement);
         accesses.iter().any(|outer| outer.span != read.span && outer.span.encloses(read.span))
     }
 
     /// Returns the write and the right side of the assignment in which `read` is an operand. A subscript or an argument
     /// of a procedure is not an operand.
     pub fn assignment_of<'t>(&self, tree: &'t Tree, read: &DataAccess) -> Option<(&DataAccess, &'t Expression)> {
-        let StatementKind::Assignment { value, .. } = tree.statements[read.statement].kind.executed() else {
+        let StatementKind::Assignment { value, .. } = tree.statements[read.statement].kind.executed_statement() else {
             return None;
         };
-        let accesses = self.within(read.statement..=read.statement);
+        let accesses = self.accesses_in(read.statement..=read.statement);
         let is_operand = value.span.encloses(read.span) && !read.is_by_callee && !self.is_subscript(read);
         accesses.last().filter(|target| is_operand && target.kind == AccessKind::Write).map(|target| (target, value))
     }

@@ -39,15 +39,15 @@ enum ControlFrameKind {
         id: AccessLoopId,
         /// The condition that execution continues directly after the loop, if a jump may leave the loop for somewhere
         /// else.
-        completes: Option<Condition>,
+        completes_if: Option<Condition>,
     },
     Branches {
         /// The path condition under which none of the branches so far is taken.
-        remaining: Condition,
+        remaining_guard: Condition,
         /// The path condition at the start of the current branch.
-        start: Condition,
+        start_guard: Condition,
         /// The path conditions at the ends of the finished branches.
-        ends: Vec<Condition>,
+        end_guards: Vec<Condition>,
         /// Whether a jump leaves or enters a branch.
         has_jump: bool,
     },
@@ -89,7 +89,7 @@ impl<'a, 't> ControlState<'a, 't> {
 
     /// Simplifies a guard before it is stored. A contradictory guard becomes false, and an oversized guard becomes
     /// unknown.
-    fn bounded(&mut self, guard: Condition) -> Condition {
+    fn bounded_guard(&mut self, guard: Condition) -> Condition {
         if limits::exceeds!(guard.size(), MAX_GUARD_SIZE) {
             self.scalars.unknown_condition()
         } else if guard.conjuncts().iter().any(|test| guard.evidently_implies(&test.not())) {
@@ -101,7 +101,7 @@ impl<'a, 't> ControlState<'a, 't> {
 
     /// Adds a condition to the current path condition.
     pub(super) fn assume(&mut self, condition: Condition) {
-        self.guard = self.bounded(Condition::all([self.guard.clone(), condition]));
+        self.guard = self.bounded_guard(Condition::all([self.guard.clone(), condition]));
     }
 
     fn open(&mut self, last: StatementId, kind: ControlFrameKind) {
@@ -113,7 +113,12 @@ impl<'a, 't> ControlState<'a, 't> {
         let remaining = self.guard.clone();
         self.open(
             last,
-            ControlFrameKind::Branches { remaining, start: Condition::False, ends: Vec::new(), has_jump: false },
+            ControlFrameKind::Branches {
+                remaining_guard: remaining,
+                start_guard: Condition::False,
+                end_guards: Vec::new(),
+                has_jump: false,
+            },
         );
         self.guard = Condition::False;
     }
@@ -121,7 +126,10 @@ impl<'a, 't> ControlState<'a, 't> {
     /// Ends the current branch, and continues on the path on which no branch has been taken.
     pub(super) fn leave_branch(&mut self) {
         if let Some(ControlFrame {
-            mark, kind: ControlFrameKind::Branches { remaining, start, ends, has_jump }, ..
+            mark,
+            kind:
+                ControlFrameKind::Branches { remaining_guard: remaining, start_guard: start, end_guards: ends, has_jump },
+            ..
         }) = self.frames.last_mut()
         {
             *has_jump |= self.guard != *start;
@@ -132,10 +140,12 @@ impl<'a, 't> ControlState<'a, 't> {
 
     /// Enters the next branch, which is taken if a condition holds and no earlier branch was taken.
     pub(super) fn enter_branch(&mut self, condition: Condition) {
-        let rest = self.bounded(Condition::all([self.guard.clone(), condition.not()]));
+        let rest = self.bounded_guard(Condition::all([self.guard.clone(), condition.not()]));
         self.assume(condition);
-        if let Some(ControlFrame { kind: ControlFrameKind::Branches { remaining, start, .. }, .. }) =
-            self.frames.last_mut()
+        if let Some(ControlFrame {
+            kind: ControlFrameKind::Branches { remaining_guard: remaining, start_guard: start, .. },
+            ..
+        }) = self.frames.last_mut()
         {
             (*remaining, *start) = (rest, self.guard.clone());
         }
@@ -149,11 +159,11 @@ impl<'a, 't> ControlState<'a, 't> {
         changed: &[ChangedStorage],
     ) {
         let ((header, last), id, parent) = (statements.into_inner(), self.loops.next_idx(), self.scalars.scope);
-        self.open(last, ControlFrameKind::Loop { id, completes: None });
+        self.open(last, ControlFrameKind::Loop { id, completes_if: None });
         self.scalars.scope = Some(id);
         self.scalars.forget(changed);
         let counter = counter.map(|CounterStart { symbol, name, first, limit, step }| {
-            let variable = self.scalars.fresh(ValueOrigin::Counter, name);
+            let variable = self.scalars.fresh_variable(ValueOrigin::Counter, name);
             self.scalars.set(Some(symbol), KnownValue::Counter(variable));
             LoopCounter { symbol, variable, first, limit, step }
         });
@@ -167,7 +177,7 @@ impl<'a, 't> ControlState<'a, 't> {
     }
 
     /// Returns the last statement of the innermost open construct, and whether that construct is a loop.
-    pub(super) fn innermost(&self) -> Option<(StatementId, bool)> {
+    pub(super) fn innermost_construct(&self) -> Option<(StatementId, bool)> {
         self.frames.last().map(|frame| (frame.last, matches!(frame.kind, ControlFrameKind::Loop { .. })))
     }
 
@@ -176,16 +186,16 @@ impl<'a, 't> ControlState<'a, 't> {
         self.leave_branch();
         let Some(frame) = self.frames.pop() else { return };
         match frame.kind {
-            ControlFrameKind::Loop { id, completes: completion_condition } => {
+            ControlFrameKind::Loop { id, completes_if: completion_condition } => {
                 self.scalars.undo(frame.mark);
                 self.scalars.scope = self.loops[id].parent;
                 self.guard = frame.guard;
                 self.assume(completion_condition.unwrap_or(Condition::True));
             }
             ControlFrameKind::Branches { has_jump: false, .. } => self.guard = frame.guard,
-            ControlFrameKind::Branches { remaining, mut ends, .. } => {
+            ControlFrameKind::Branches { remaining_guard: remaining, end_guards: mut ends, .. } => {
                 ends.push(remaining);
-                self.guard = self.bounded(Condition::any(ends));
+                self.guard = self.bounded_guard(Condition::any(ends));
             }
         }
         self.scalars.forget_since(frame.mark);
@@ -196,7 +206,7 @@ impl<'a, 't> ControlState<'a, 't> {
         let mut guard = std::mem::replace(&mut self.guard, Condition::False);
         let current = self.scalars.scope;
         for frame in self.frames.iter_mut().rev() {
-            let ControlFrameKind::Loop { id, completes: completion_condition } = &mut frame.kind else { continue };
+            let ControlFrameKind::Loop { id, completes_if: completion_condition } = &mut frame.kind else { continue };
             let left = &self.loops[*id];
             if target.is_some_and(|target| left.header < target && target <= left.last) {
                 break;
@@ -217,7 +227,7 @@ impl<'a, 't> ControlState<'a, 't> {
         self.guard = Condition::False;
         let current = self.scalars.scope;
         for frame in self.frames.iter_mut().rev() {
-            let ControlFrameKind::Loop { id, completes: completion_condition } = &mut frame.kind else { continue };
+            let ControlFrameKind::Loop { id, completes_if: completion_condition } = &mut frame.kind else { continue };
             let left = &self.loops[*id];
             if left.header <= header {
                 break;
@@ -229,19 +239,19 @@ impl<'a, 't> ControlState<'a, 't> {
     }
 
     /// Merges the paths that jump to `statement` into the current path.
-    pub(super) fn arrive(&mut self, statement: StatementId) {
+    pub(super) fn merge_jumps_to(&mut self, statement: StatementId) {
         while let Some(index) = self.jumps.iter().rposition(|jump| jump.target <= statement) {
             let jump = self.jumps.remove(index);
             self.scalars.forget_since(jump.mark);
             // A jump to the terminal statement that nested loops share comes from outside the inner loop.
             if jump.scope == self.scalars.scope {
-                self.guard = self.bounded(Condition::any([self.guard.clone(), jump.guard]));
+                self.guard = self.bounded_guard(Condition::any([self.guard.clone(), jump.guard]));
             }
         }
     }
 
     /// Tests whether a forward jump has a target within the given statements.
-    pub(super) fn is_entered(&self, statements: &RangeInclusive<StatementId>) -> bool {
+    pub(super) fn has_jump_into(&self, statements: &RangeInclusive<StatementId>) -> bool {
         self.jumps.iter().any(|jump| statements.contains(&jump.target))
     }
 }

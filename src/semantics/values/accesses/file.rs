@@ -73,7 +73,7 @@ impl<'t> FileAccesses<'t> {
             let escaped = uses.uses.iter().map(|usage| usage.symbol).chain(uses.escaped).collect();
             return (UnitAccesses { escaped, ..UnitAccesses::default() }, Vec::new());
         }
-        walk::walk(&self.procedures, id, &uses, &self.changed_inside(id), self.constants, probes)
+        walk::walk(&self.procedures, id, &uses, &self.changed_by_internal(id), self.constants, probes)
     }
 
     fn is_too_deep(&self, id: UnitId) -> bool {
@@ -92,7 +92,7 @@ impl<'t> FileAccesses<'t> {
 
     /// Returns the variables that the internal procedures of a unit may change, determined without the summaries of
     /// callees.
-    pub fn changed_inside(&self, id: UnitId) -> FxHashSet<SymbolId> {
+    pub fn changed_by_internal(&self, id: UnitId) -> FxHashSet<SymbolId> {
         let mut changed = FxHashSet::default();
         for &inner in &self.contained[id] {
             let inner_uses = uses::collect(&self.procedures, inner, &|_| None);
@@ -106,8 +106,8 @@ impl<'t> FileAccesses<'t> {
     }
 
     fn summary_of(&self, procedure: SymbolId) -> Option<Rc<AccessSummary>> {
-        let ProcedureLocation::Here(unit) = self.procedures.location(procedure)? else { return None };
-        let callees = |unit| Dependencies::To(self.procedures.referenced_procedures(unit));
+        let ProcedureLocation::ThisFile(unit) = self.procedures.location(procedure)? else { return None };
+        let callees = |unit| Dependencies::Keys(self.procedures.referenced_procedures(unit));
         self.summaries.get(unit, &None, callees, |unit, _| self.summarise(unit).map(Rc::new))
     }
 
@@ -149,6 +149,6 @@ impl<'t> FileAccesses<'t> {
             DummyArgument::Name(name) => summarise(*name),
             DummyArgument::Star => None,
         });
-        Some(AccessSummary { dummies: dummies.collect(), inputs: entry_values(unit) })
+        Some(AccessSummary { dummies: dummies.collect(), entry_values: entry_values(unit) })
     }
 }

@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 
 use camfort_math::symbolic::{
-    Atom, Condition, Operation, SymbolicVariable, Term, constant, difference, place_term, remainder,
+    Atom, Condition, Operation, SymbolicVariable, Term, constant, difference, remainder, variable_term,
 };
 use camfort_source::Span;
 use camfort_syntax::StatementId;
@@ -89,7 +89,7 @@ pub struct DataAccess {
     /// scalar.
     pub subscripts: Vec<AccessSubscript>,
     /// The innermost loop around the access. The header of a counted loop is outside that loop.
-    pub innermost: Option<AccessLoopId>,
+    pub innermost_loop: Option<AccessLoopId>,
     /// The condition under which the access is executed. It does not include the ranges of the loop counters.
     pub guard: Condition,
     /// Whether a mask may suppress the access or make it irrelevant: WHERE, MERGE, a MASK argument, an implied DO, or
@@ -126,7 +126,7 @@ pub struct StatementPoint {
     /// The statement.
     pub statement: StatementId,
     /// The innermost loop around the statement.
-    pub innermost: Option<AccessLoopId>,
+    pub innermost_loop: Option<AccessLoopId>,
     /// The condition under which the statement is executed.
     pub guard: Condition,
 }
@@ -155,7 +155,7 @@ impl LoopCounter {
     /// Returns the condition that the counter has one of the values that it takes in the loop. Returns `None` if the
     /// step is not constant.
     pub fn range(&self) -> Option<Condition> {
-        let ((lower, upper), value) = (self.bounds()?, place_term(self.variable));
+        let ((lower, upper), value) = (self.bounds()?, variable_term(self.variable));
         let on_grid = match self.step?.checked_abs()? {
             1 => Condition::True,
             step => Condition::equal(&remainder(&difference(&value, &self.first)?, &constant(step))?, &constant(0))?,
@@ -225,7 +225,7 @@ pub struct UnitAccesses {
 
 impl UnitAccesses {
     /// Returns the accesses of some consecutive statements.
-    pub fn within(&self, statements: RangeInclusive<StatementId>) -> &[DataAccess] {
+    pub fn accesses_in(&self, statements: RangeInclusive<StatementId>) -> &[DataAccess] {
         let from_first =
             &self.accesses[self.accesses.partition_point(|access| access.statement < *statements.start())..];
         &from_first[..from_first.partition_point(|access| access.statement <= *statements.end())]
@@ -239,7 +239,7 @@ impl UnitAccesses {
     }
 
     /// Returns a loop and the loops around it, inner loops first.
-    pub fn chain(&self, innermost: Option<AccessLoopId>) -> impl Iterator<Item = AccessLoopId> + '_ {
+    pub fn loop_and_ancestors(&self, innermost: Option<AccessLoopId>) -> impl Iterator<Item = AccessLoopId> + '_ {
         std::iter::successors(innermost, |&id| self.loops[id].parent)
     }
 
@@ -253,7 +253,7 @@ impl UnitAccesses {
 
     /// Returns the innermost loop that contains both loops. A loop counts as containing itself.
     pub fn common_loop(&self, left: Option<AccessLoopId>, right: Option<AccessLoopId>) -> Option<AccessLoopId> {
-        self.chain(left).find(|&id| self.is_inside(right, Some(id)))
+        self.loop_and_ancestors(left).find(|&id| self.is_inside(right, Some(id)))
     }
 
     /// Returns the range of statements around `statement` that a backward jump may repeat, if there is one.
@@ -262,19 +262,20 @@ impl UnitAccesses {
     }
 
     /// Returns the description of a symbolic variable. A [twin](Self::twin) has the same description as its original.
-    pub fn value(&self, variable: SymbolicVariable) -> &ValueInfo {
+    pub fn value_info(&self, variable: SymbolicVariable) -> &ValueInfo {
         &self.values[variable.0 as usize % self.values.len()]
     }
 
     /// Tests whether a symbolic variable has one value throughout an iteration of the loop `iteration`, or throughout
     /// the unit if `iteration` is `None`.
     pub fn is_fixed_in(&self, variable: SymbolicVariable, iteration: Option<AccessLoopId>) -> bool {
-        self.is_inside(iteration, self.value(variable).scope)
+        self.is_inside(iteration, self.value_info(variable).scope)
     }
 
     /// Tests whether a condition depends on a variable of the program.
-    pub fn is_tested(&self, condition: &Condition, symbol: SymbolId) -> bool {
-        condition.any_place(&mut |variable| self.value(variable).operands.iter().any(|key| key.symbol == symbol))
+    pub fn depends_on(&self, condition: &Condition, symbol: SymbolId) -> bool {
+        condition
+            .any_variable(&mut |variable| self.value_info(variable).operands.iter().any(|key| key.symbol == symbol))
     }
 
     /// Returns a second copy of a symbolic variable. The copy stands for the variable's value in another iteration.
@@ -285,14 +286,15 @@ impl UnitAccesses {
     /// Returns a substitution that rewrites a term or condition for a second execution of its statement within the same
     /// iteration of the loop `shared`. Each variable that is not [fixed](Self::is_fixed_in) in that iteration is
     /// replaced by its second copy (`twin`).
-    pub fn other_execution(&self, shared: Option<AccessLoopId>) -> impl Fn(SymbolicVariable) -> Option<Term> + '_ {
-        move |variable| (!self.is_fixed_in(variable, shared)).then(|| place_term(self.twin(variable)))
+    pub fn twin_substitution(&self, shared: Option<AccessLoopId>) -> impl Fn(SymbolicVariable) -> Option<Term> + '_ {
+        move |variable| (!self.is_fixed_in(variable, shared)).then(|| variable_term(self.twin(variable)))
     }
 
     /// Returns the condition under which an access is executed: its path condition and the known ranges of its loop
     /// counters.
-    pub fn domain(&self, access: &DataAccess) -> Condition {
-        let ranges = self.chain(access.innermost).filter_map(|id| self.loops[id].counter.as_ref()?.range());
+    pub fn execution_condition(&self, access: &DataAccess) -> Condition {
+        let ranges =
+            self.loop_and_ancestors(access.innermost_loop).filter_map(|id| self.loops[id].counter.as_ref()?.range());
         Condition::all(ranges.chain([access.guard.clone()]))
     }
 
@@ -321,8 +323,8 @@ impl UnitAccesses {
 
     fn atom_text(&self, atom: &Atom) -> String {
         let applied = match atom {
-            Atom::SymbolicVariable(variable) => return self.value(*variable).text.clone(),
-            Atom::Applied(applied) => applied,
+            Atom::SymbolicVariable(variable) => return self.value_info(*variable).text.clone(),
+            Atom::Application(applied) => applied,
         };
         let operands = applied.operands.iter().map(|operand| self.term_text(operand));
         let name = match applied.operation {

@@ -1,6 +1,6 @@
 //! Sections: the elements that an access touches over all iterations of some of its loops.
 
-use camfort_math::symbolic::{Atom, Condition, SymbolicVariable, Term, any_place, place_term};
+use camfort_math::symbolic::{Atom, Condition, SymbolicVariable, Term, any_variable, variable_term};
 
 use super::model::{AccessKind, AccessLoopId, AccessSubscript, DataAccess, SymbolicRange, UnitAccesses, ValueOrigin};
 
@@ -33,13 +33,13 @@ impl UnitAccesses {
             }
         };
         SymbolicRange {
-            lower: lower.and_then(|term| self.extreme(term, outer, false)),
-            upper: upper.and_then(|term| self.extreme(term, outer, true)),
+            lower: lower.and_then(|term| self.term_bound(term, outer, false)),
+            upper: upper.and_then(|term| self.term_bound(term, outer, true)),
         }
     }
 
     /// Returns an upper or lower bound of a term by replacing counters with their bounds, inner counters first.
-    fn extreme(&self, term: &Term, outer: Option<AccessLoopId>, is_upper: bool) -> Option<Term> {
+    fn term_bound(&self, term: &Term, outer: Option<AccessLoopId>, is_upper: bool) -> Option<Term> {
         let mut term = term.clone();
         loop {
             let counters = self.counters_in(&term).filter(|&(variable, ..)| !self.is_fixed_in(variable, outer));
@@ -48,7 +48,7 @@ impl UnitAccesses {
             };
             let (lower, upper) = self.loops[id].counter.as_ref()?.bounds()?;
             let bound = if (coefficient > 0) == is_upper { upper } else { lower };
-            let rest = term.checked_add_multiple(&place_term(variable), coefficient.checked_neg()?)?;
+            let rest = term.checked_add_multiple(&variable_term(variable), coefficient.checked_neg()?)?;
             term = rest.checked_add_multiple(bound, coefficient)?;
         }
     }
@@ -57,7 +57,7 @@ impl UnitAccesses {
     pub fn counters_in<'a>(&'a self, term: &'a Term) -> impl Iterator<Item = (SymbolicVariable, AccessLoopId, i64)> {
         term.terms().filter_map(|(atom, coefficient)| {
             let &Atom::SymbolicVariable(variable) = atom else { return None };
-            let value = self.value(variable);
+            let value = self.value_info(variable);
             Some((variable, value.scope.filter(|_| value.origin == ValueOrigin::Counter)?, coefficient))
         })
     }
@@ -65,7 +65,7 @@ impl UnitAccesses {
     /// Tests whether a term has one value throughout an iteration of the loop `iteration`, or throughout the unit if
     /// `iteration` is `None`.
     pub fn is_fixed_term(&self, term: &Term, iteration: Option<AccessLoopId>) -> bool {
-        !any_place(term, &mut |variable| !self.is_fixed_in(variable, iteration))
+        !any_variable(term, &mut |variable| !self.is_fixed_in(variable, iteration))
     }
 
     /// Tests whether an access is unconditional, and is in a rectangular loop nest in which each counter indexes one
@@ -73,13 +73,14 @@ impl UnitAccesses {
     fn fills_section(&self, access: &DataAccess, outer: Option<AccessLoopId>) -> bool {
         let context = outer.map_or(&Condition::True, |id| &self.loops[id].guard);
         let is_certain = !access.is_masked && !matches!(access.kind, AccessKind::MayRead | AccessKind::MayWrite);
-        let is_rectangular = self.chain(access.innermost).take_while(|&id| Some(id) != outer).all(|id| {
-            let counter = self.loops[id].counter.as_ref().filter(|counter| matches!(counter.step, Some(1 | -1)));
-            let has_fixed_bounds = counter.is_some_and(|counter| {
-                self.is_fixed_term(&counter.first, outer) && self.is_fixed_term(&counter.limit, outer)
+        let is_rectangular =
+            self.loop_and_ancestors(access.innermost_loop).take_while(|&id| Some(id) != outer).all(|id| {
+                let counter = self.loops[id].counter.as_ref().filter(|counter| matches!(counter.step, Some(1 | -1)));
+                let has_fixed_bounds = counter.is_some_and(|counter| {
+                    self.is_fixed_term(&counter.first, outer) && self.is_fixed_term(&counter.limit, outer)
+                });
+                has_fixed_bounds && !self.loops[id].is_left_early
             });
-            has_fixed_bounds && !self.loops[id].is_left_early
-        });
         let mut indexing_loops = Vec::new();
         let mut is_dense = |subscript: &AccessSubscript| match subscript {
             AccessSubscript::Index(index) => {
@@ -87,7 +88,7 @@ impl UnitAccesses {
                 let Some((variable, id, coefficient)) = varying.next() else { return self.is_fixed_term(index, outer) };
                 let is_new = !indexing_loops.contains(&id);
                 indexing_loops.push(id);
-                let rest = index.clone().checked_add_multiple(&place_term(variable), coefficient.saturating_neg());
+                let rest = index.clone().checked_add_multiple(&variable_term(variable), coefficient.saturating_neg());
                 is_new && matches!(coefficient, 1 | -1) && rest.is_some_and(|rest| self.is_fixed_term(&rest, outer))
             }
             AccessSubscript::Range(range) => {

@@ -53,7 +53,7 @@ impl<'t> AccessRecorder<'t> {
             variable: ArrayKey::canonical(self.resolved, usage.symbol, usage.parts),
             kind: usage.kind,
             subscripts: self.subscripts(state, usage),
-            innermost: state.scope,
+            innermost_loop: state.scope,
             guard: guard.clone(),
             is_masked: usage.is_masked,
             is_by_callee: usage.is_by_callee,
@@ -63,23 +63,24 @@ impl<'t> AccessRecorder<'t> {
         let Some(call) = usage.callee.as_ref().filter(|_| !access.subscripts.is_empty()) else {
             return self.accesses.push(access);
         };
-        match self.through_callee(state, call, &access) {
+        match self.callee_accesses(state, call, &access) {
             Some(accesses) => self.accesses.extend(accesses),
-            None => self.accesses.push(DataAccess { subscripts: weakened(access.subscripts), ..access }),
+            None => self.accesses.push(DataAccess { subscripts: as_inexact(access.subscripts), ..access }),
         }
     }
 
     fn subscripts(&self, state: &mut ScalarState<'_, '_>, usage: &VariableUse<'t>) -> Vec<AccessSubscript> {
         let variable_rank = self.resolved.symbol(usage.symbol).shape.as_ref().map(|shape| shape.rank);
         let ranks: Vec<Option<u8>> = if usage.parts.len() > 1 {
-            let shapes = self.resolved.shapes(self.tree, usage.statement, &Reference { parts: usage.parts.into() });
+            let shapes =
+                self.resolved.part_shapes(self.tree, usage.statement, &Reference { parts: usage.parts.into() });
             shapes.iter().map(|shape| shape.map(|shape| shape.rank)).collect()
         } else if variable_rank.is_some() {
             vec![variable_rank]
         } else {
             return Vec::new();
         };
-        let is_anywhere = usage.is_anywhere || usage.kind == AccessKind::Allocate;
+        let is_anywhere = usage.may_access_any_element || usage.kind == AccessKind::Allocate;
         let mut subscripts = Vec::new();
         for (index, rank) in ranks.into_iter().enumerate() {
             let Some(rank) = rank.map(usize::from) else { continue };
@@ -120,7 +121,7 @@ impl<'t> AccessRecorder<'t> {
 
     /// Returns one access for each array section that a callee accesses through an actual argument. Returns `None`
     /// unless all sections can be expressed in the caller's terms.
-    fn through_callee(
+    fn callee_accesses(
         &self,
         state: &mut ScalarState<'_, '_>,
         call: &SummarisedCall<'t>,
@@ -146,8 +147,8 @@ impl<'t> AccessRecorder<'t> {
                 range.upper = range.upper.take().or_else(|| bounds.upper.clone());
             }
         }
-        let inputs: FxHashMap<SymbolicVariable, Term> = (call.summary.inputs.iter())
-            .filter_map(|(variable, key)| Some((*variable, self.input(state, call, key)?)))
+        let inputs: FxHashMap<SymbolicVariable, Term> = (call.summary.entry_values.iter())
+            .filter_map(|(variable, key)| Some((*variable, self.callee_entry_value(state, call, key)?)))
             .collect();
         let mut accesses = Vec::new();
         for (section, callee_read) in sections {
@@ -161,7 +162,12 @@ impl<'t> AccessRecorder<'t> {
     }
 
     /// Returns the value that an integer variable has on entry to the callee, expressed in the caller's terms.
-    fn input(&self, state: &mut ScalarState<'_, '_>, call: &SummarisedCall<'t>, key: &ArrayKey) -> Option<Term> {
+    fn callee_entry_value(
+        &self,
+        state: &mut ScalarState<'_, '_>,
+        call: &SummarisedCall<'t>,
+        key: &ArrayKey,
+    ) -> Option<Term> {
         let (dummies, names) = (&call.summary.dummies, &self.tree.names);
         let Some(dummy) = dummies
             .iter()
@@ -172,8 +178,8 @@ impl<'t> AccessRecorder<'t> {
         };
         let dummy_names = || dummies.iter().map(|dummy| dummy.as_ref().map_or("*", |dummy| names.text(dummy.name)));
         let mut arguments = call.arguments.items.iter().enumerate();
-        let (_, argument) =
-            arguments.find(|(position, candidate)| candidate.dummy(*position, dummy_names(), names) == Some(dummy))?;
+        let (_, argument) = arguments
+            .find(|(position, candidate)| candidate.dummy_index(*position, dummy_names(), names) == Some(dummy))?;
         let actual = argument.expression()?;
         if key.components.is_empty() {
             return state.term(actual);
@@ -186,7 +192,7 @@ impl<'t> AccessRecorder<'t> {
 }
 
 /// Returns subscripts that select some unknown elements among those that `subscripts` select.
-fn weakened(subscripts: Vec<AccessSubscript>) -> Vec<AccessSubscript> {
+fn as_inexact(subscripts: Vec<AccessSubscript>) -> Vec<AccessSubscript> {
     let weaken = |subscript| match subscript {
         AccessSubscript::Range(range) => AccessSubscript::Within(range),
         AccessSubscript::Index(_) | AccessSubscript::Within(_) => subscript,

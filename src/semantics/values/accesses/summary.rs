@@ -1,6 +1,6 @@
 //! The summary of a procedure: the sections of its dummy arguments that it reads and writes.
 
-use camfort_math::symbolic::{SymbolicVariable, Term, any_place, difference, substitute, sum};
+use camfort_math::symbolic::{SymbolicVariable, Term, any_variable, difference, substitute, sum};
 use camfort_source::{Span, limits};
 use camfort_syntax::Name;
 
@@ -18,7 +18,7 @@ pub(super) struct AccessSummary {
     /// The dummy arguments in order. An alternate return is `None`.
     pub dummies: Vec<Option<SummarisedDummy>>,
     /// For each symbolic variable, the scalar whose value on entry it stands for.
-    pub inputs: Vec<(SymbolicVariable, ArrayKey)>,
+    pub entry_values: Vec<(SymbolicVariable, ArrayKey)>,
 }
 
 /// A dummy argument in a summary.
@@ -61,7 +61,7 @@ impl DummySections {
                 let is_carried = |later_access: &&DataAccess| {
                     later_access.kind.may_write()
                         && later_access.subscripts != access.subscripts
-                        && unit.common_loop(later_access.innermost, access.innermost).is_some()
+                        && unit.common_loop(later_access.innermost_loop, access.innermost_loop).is_some()
                 };
                 writes.is_empty()
                     && section.is_exact
@@ -96,7 +96,7 @@ impl DummySections {
         inputs: &dyn Fn(SymbolicVariable) -> Option<Term>,
     ) -> Option<Vec<AccessSubscript>> {
         let in_caller = |term: &Term| {
-            let is_known = !any_place(term, &mut |variable| inputs(variable).is_none());
+            let is_known = !any_variable(term, &mut |variable| inputs(variable).is_none());
             is_known.then(|| substitute(term, inputs))?
         };
         let mut dimensions = self.bounds.iter().zip(&section.ranges);

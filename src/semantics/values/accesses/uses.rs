@@ -16,9 +16,9 @@ use rustc_hash::FxHashSet;
 
 use super::model::AccessKind;
 use super::summary::{AccessSummary, DummySections};
-use crate::flow::{canonical, is_statement_function, names_in_text};
+use crate::flow::{canonical_symbol, is_statement_function, names_in_text};
 use crate::names::{InterfaceDummy, PartClass, SymbolId, SymbolKind};
-use crate::procedures::{FileProcedures, namelist_read, namelist_symbols};
+use crate::procedures::{FileProcedures, namelist_symbols, transferred_namelist};
 
 /// A reference that accesses a variable.
 #[derive(Clone)]
@@ -34,7 +34,7 @@ pub(super) struct VariableUse<'t> {
     /// Whether the use is in the statement that a one-line IF, WHERE or FORALL governs.
     pub is_in_action: bool,
     /// Whether any element may be accessed, whatever the subscripts are.
-    pub is_anywhere: bool,
+    pub may_access_any_element: bool,
     pub callee: Option<SummarisedCall<'t>>,
 }
 
@@ -79,12 +79,12 @@ pub(super) fn collect<'t>(
         is_declarative: false,
         is_masked: false,
         is_in_action: false,
-        implied: Vec::new(),
-        deferred: Vec::new(),
-        found: UnitUses::default(),
+        implied_do_variables: Vec::new(),
+        deferred_writes: Vec::new(),
+        unit_uses: UnitUses::default(),
     };
     procedures.statements(unit).iter().for_each(|&id| collector.statement(id));
-    collector.found
+    collector.unit_uses
 }
 
 struct VariableUseCollector<'a, 't> {
@@ -95,10 +95,10 @@ struct VariableUseCollector<'a, 't> {
     is_masked: bool,
     is_in_action: bool,
     /// The variables of the implied DO loops around the current expression.
-    implied: Vec<Name>,
+    implied_do_variables: Vec<Name>,
     /// The writes that follow all reads of the current statement.
-    deferred: Vec<VariableUse<'t>>,
-    found: UnitUses<'t>,
+    deferred_writes: Vec<VariableUse<'t>>,
+    unit_uses: UnitUses<'t>,
 }
 
 impl<'t> StatementVisitor<'t> for VariableUseCollector<'_, 't> {
@@ -107,17 +107,17 @@ impl<'t> StatementVisitor<'t> for VariableUseCollector<'_, 't> {
     }
 
     fn action(&mut self, action: &'t Statement) {
-        self.found.uses.append(&mut self.deferred);
+        self.unit_uses.uses.append(&mut self.deferred_writes);
         self.is_in_action = true;
         self.kind(&action.kind);
     }
 
-    fn not_understood(&mut self) {
+    fn unparsed_statement(&mut self) {
         let (tree, id) = (self.procedures.tree, self.id);
         self.record_call();
         for name in names_in_text(tree, &tree.statements[id]) {
             let usage = self.new_use(Identifier { name, span: tree.statements[id].span }, &[], AccessKind::MayWrite);
-            self.found.uses.extend(usage);
+            self.unit_uses.uses.extend(usage);
         }
     }
 }
@@ -133,7 +133,7 @@ impl<'t> Visitor<'t> for VariableUseCollector<'_, 't> {
         if resolved.is_parameter_inquiry(reference) {
             return;
         }
-        let may_be_function = !last.lists.is_empty() && !access.is_of_variable();
+        let may_be_function = !last.lists.is_empty() && !access.requires_variable();
         let class = may_be_function.then(|| resolved.classify(tree, self.id, reference).pop()).flatten();
         // A generic function may have the name of a derived type, and may define its arguments.
         let is_call = matches!(
@@ -171,15 +171,15 @@ impl<'t> VariableUseCollector<'_, 't> {
         let mut constructs = std::iter::successors(tree.construct_of[id], |&inner| tree.constructs[inner].parent);
         self.id = id;
         self.is_in_action = false;
-        self.is_masked = matches!(kind.executed(), StatementKind::Where { .. })
+        self.is_masked = matches!(kind.executed_statement(), StatementKind::Where { .. })
             || matches!(kind, StatementKind::Where { .. })
             || tree.is_masked(id)
                 && constructs.any(|construct| tree.constructs[construct].kind == ConstructKind::Where);
         self.is_declarative = matches!(kind, declarative!() | StatementKind::CrayPointer(_))
             || matches!(kind, StatementKind::Assignment { target, .. } if is_statement_function(resolved, id, target));
         self.kind(kind);
-        if tree.hides(id) {
-            self.not_understood();
+        if tree.is_fypp_generated(id) {
+            self.unparsed_statement();
         }
     }
 
@@ -189,9 +189,9 @@ impl<'t> VariableUseCollector<'_, 't> {
             self.reference(target, Access::PointerAssigned);
             self.expression(value, Access::Selector);
         } else {
-            let first = self.found.uses.len();
+            let first = self.unit_uses.uses.len();
             walk_statement(self, kind);
-            for usage in self.found.uses[first..].iter_mut().filter(|usage| usage.kind == AccessKind::Read) {
+            for usage in self.unit_uses.uses[first..].iter_mut().filter(|usage| usage.kind == AccessKind::Read) {
                 if inquired_expressions(kind, &tree.names).any(|inquired| inquired.span.encloses(usage.span)) {
                     usage.kind = AccessKind::Inquire;
                 }
@@ -207,21 +207,21 @@ impl<'t> VariableUseCollector<'_, 't> {
         {
             for object in objects {
                 let usage = self.new_use(object.parts[0].name, &object.parts, AccessKind::Write);
-                self.deferred.extend(usage.map(|usage| VariableUse { is_anywhere: true, ..usage }));
+                self.deferred_writes.extend(usage.map(|usage| VariableUse { may_access_any_element: true, ..usage }));
             }
         }
         if let StatementKind::InputOutput(transfer) = kind
             && transfer.operation.is_input()
-            && let Some(group) = namelist_read(tree, resolved, self.id, transfer)
+            && let Some(group) = transferred_namelist(tree, resolved, self.id, transfer)
         {
             self.record_call();
             for member in namelist_symbols(tree, resolved, self.id, group) {
                 let name = Identifier { name: resolved.symbol(member).name, span: tree.statements[self.id].span };
                 let usage = self.new_use(name, &[], AccessKind::MayWrite);
-                self.deferred.extend(usage);
+                self.deferred_writes.extend(usage);
             }
         }
-        self.found.uses.append(&mut self.deferred);
+        self.unit_uses.uses.append(&mut self.deferred_writes);
     }
 
     /// Removes the uses from index `first` on that spell a lower-case assignment target in capitals. Macro names are
@@ -231,7 +231,7 @@ impl<'t> VariableUseCollector<'_, 't> {
         let spelling = source.texts.bytes(target.span);
         if source.is_preprocessed && spelling.iter().any(u8::is_ascii_lowercase) {
             let capitals = spelling.to_ascii_uppercase();
-            self.found.uses.extract_if(first.., |usage| source.texts.bytes(usage.span) == capitals).for_each(drop);
+            self.unit_uses.uses.extract_if(first.., |usage| source.texts.bytes(usage.span) == capitals).for_each(drop);
         }
     }
 
@@ -243,14 +243,14 @@ impl<'t> VariableUseCollector<'_, 't> {
             self.name(implied.variable, Access::Input);
         }
         self.is_masked = true;
-        self.implied.push(implied.variable.name);
+        self.implied_do_variables.push(implied.variable.name);
         implied.items.iter().for_each(|item| self.expression(item, access));
-        self.implied.pop();
+        self.implied_do_variables.pop();
     }
 
     fn record_call(&mut self) {
-        if self.found.calls.last() != Some(&self.id) {
-            self.found.calls.push(self.id);
+        if self.unit_uses.calls.last() != Some(&self.id) {
+            self.unit_uses.calls.push(self.id);
         }
     }
 
@@ -258,16 +258,16 @@ impl<'t> VariableUseCollector<'_, 't> {
     /// implied DO.
     fn new_use(&mut self, name: Identifier, parts: &'t [Part], kind: AccessKind) -> Option<VariableUse<'t>> {
         let resolved = self.procedures.resolved;
-        let symbol = canonical(resolved, resolved.symbol_at(self.id, name.name)?);
+        let symbol = canonical_symbol(resolved, resolved.symbol_at(self.id, name.name)?);
         let is_variable = matches!(
             resolved.symbol(symbol).kind,
             SymbolKind::Variable | SymbolKind::AssociateName { .. } | SymbolKind::Unknown
         );
-        if !is_variable || self.implied.contains(&name.name) {
+        if !is_variable || self.implied_do_variables.contains(&name.name) {
             return None;
         }
         if parts.iter().any(|part| part.image.is_some()) {
-            self.found.escaped.insert(symbol);
+            self.unit_uses.escaped.insert(symbol);
         }
         let last = parts.last().map(|last| last.all_lists().last().map_or(last.name.span, |list| list.span));
         Some(VariableUse {
@@ -279,7 +279,7 @@ impl<'t> VariableUseCollector<'_, 't> {
             is_masked: self.is_masked,
             is_by_callee: false,
             is_in_action: self.is_in_action,
-            is_anywhere: !self.implied.is_empty(),
+            may_access_any_element: !self.implied_do_variables.is_empty(),
             callee: None,
         })
     }
@@ -291,7 +291,7 @@ impl<'t> VariableUseCollector<'_, 't> {
             Access::Listed if !self.is_declarative => return,
             Access::Initialized | Access::Equivalenced | Access::Listed => {
                 let symbol = resolved.symbol_at(self.id, name.name);
-                return self.found.escaped.extend(symbol.map(|symbol| canonical(resolved, symbol)));
+                return self.unit_uses.escaped.extend(symbol.map(|symbol| canonical_symbol(resolved, symbol)));
             }
             Access::Read | Access::Output => (AccessKind::Read, false),
             Access::Input | Access::Index => (AccessKind::Write, false),
@@ -308,13 +308,13 @@ impl<'t> VariableUseCollector<'_, 't> {
         };
         if self.is_declarative {
             let symbol = resolved.symbol_at(self.id, name.name);
-            return self.found.read_by_declarations.extend(symbol.map(|symbol| canonical(resolved, symbol)));
+            return self.unit_uses.read_by_declarations.extend(symbol.map(|symbol| canonical_symbol(resolved, symbol)));
         }
         let Some(usage) = self.new_use(name, parts, kind) else { return };
         if matches!(access, Access::Argument | Access::Synchronized | Access::Selector) {
-            self.found.uses.push(VariableUse { kind: AccessKind::MayRead, ..usage.clone() });
+            self.unit_uses.uses.push(VariableUse { kind: AccessKind::MayRead, ..usage.clone() });
         }
-        if is_deferred { &mut self.deferred } else { &mut self.found.uses }.push(usage);
+        if is_deferred { &mut self.deferred_writes } else { &mut self.unit_uses.uses }.push(usage);
     }
 
     fn call(&mut self, reference: &'t Reference, last: &'t Part, is_subroutine: bool) {
@@ -346,15 +346,19 @@ impl<'t> VariableUseCollector<'_, 't> {
             let callee = summary.as_ref().and_then(|summary| {
                 let dummies =
                     summary.dummies.iter().map(|dummy| dummy.as_ref().map_or("*", |dummy| names.text(dummy.name)));
-                let dummy = argument.dummy(position, dummies, names)?;
+                let dummy = argument.dummy_index(position, dummies, names)?;
                 Some(SummarisedCall { summary: Rc::clone(summary), dummy, arguments: list })
             });
             let dummy = interface.and_then(|interface| interface.dummy_for(argument, position, names));
             // The interface of a C function often declares a scalar where the function takes an array.
             let has_element = names_element(&usage);
-            let is_anywhere = usage.is_anywhere
-                || interface.is_some_and(|interface| interface.is_external || interface.is_bound) && has_element;
-            self.argument(VariableUse { is_by_callee: true, is_anywhere, callee, ..usage }, dummy, is_subroutine);
+            let is_anywhere = usage.may_access_any_element
+                || interface.is_some_and(|interface| interface.is_external || interface.is_bind_c) && has_element;
+            self.argument(
+                VariableUse { is_by_callee: true, may_access_any_element: is_anywhere, callee, ..usage },
+                dummy,
+                is_subroutine,
+            );
         }
     }
 
@@ -379,7 +383,7 @@ impl<'t> VariableUseCollector<'_, 't> {
 
     /// Records the accesses of a callee to an actual argument.
     fn argument(&mut self, mut usage: VariableUse<'t>, dummy: Option<&InterfaceDummy>, is_subroutine: bool) {
-        let properties = dummy.map(|dummy| dummy.properties).unwrap_or_default();
+        let properties = dummy.map(|dummy| dummy.attributes).unwrap_or_default();
         let intent = if properties.value { Some(Intent::In) } else { properties.intent };
         let sections = usage.callee.as_ref().and_then(SummarisedCall::sections);
         let is_scalar =
@@ -389,17 +393,17 @@ impl<'t> VariableUseCollector<'_, 't> {
         // A callee that ignores an argument is often a stub for another configuration.
         let may_write = sections.is_none_or(|sections| !sections.writes.is_empty() || !sections.may_read);
         // By sequence association, an element gives access to all the elements after it.
-        usage.is_anywhere |= !is_scalar && names_element(&usage);
+        usage.may_access_any_element |= !is_scalar && names_element(&usage);
         if may_read && intent != Some(Intent::Out) {
             let kind = if reads { AccessKind::Read } else { AccessKind::MayRead };
-            self.found.uses.push(VariableUse { kind, ..usage.clone() });
+            self.unit_uses.uses.push(VariableUse { kind, ..usage.clone() });
         }
         // The callee may keep a pointer to a TARGET argument, or write to the target of a pointer.
         let is_input = intent == Some(Intent::In) && !properties.pointer && !properties.target;
         if intent == Some(Intent::Out) || may_write && !is_input {
             let is_certain = intent == Some(Intent::Out) && is_scalar;
             usage.kind = if is_certain { AccessKind::Write } else { AccessKind::MayWrite };
-            if is_subroutine { &mut self.deferred } else { &mut self.found.uses }.push(usage);
+            if is_subroutine { &mut self.deferred_writes } else { &mut self.unit_uses.uses }.push(usage);
         }
     }
 
@@ -409,7 +413,7 @@ impl<'t> VariableUseCollector<'_, 't> {
         // MASK may take the position of DIM.
         self.is_masked |= takes_mask && list.items.len() > 1;
         for (position, argument) in list.items.iter().enumerate() {
-            let index = argument.dummy(position, intrinsic.arguments.iter().map(|dummy| dummy.name), names);
+            let index = argument.dummy_index(position, intrinsic.arguments.iter().map(|dummy| dummy.name), names);
             let dummy = index.and_then(|index| intrinsic.arguments.get(index));
             let is_inquired = intrinsic.is_inquiry()
                 && (index == Some(0) || matches!(intrinsic.name, "associated" | "same_type_as"))
@@ -419,10 +423,10 @@ impl<'t> VariableUseCollector<'_, 't> {
                 walk_argument(self, argument, Access::Read);
                 continue;
             }
-            let first = self.found.uses.len();
+            let first = self.unit_uses.uses.len();
             let Some(usage) = self.passed_variable(argument) else {
                 // An inquiry need not evaluate an expression, as in `epsilon(x - 1.0)` or `size(shape(a))`.
-                for operand in self.found.uses[first..].iter_mut().filter(|_| is_inquired) {
+                for operand in self.unit_uses.uses[first..].iter_mut().filter(|_| is_inquired) {
                     if matches!(operand.kind, AccessKind::Read | AccessKind::Inquire) {
                         operand.kind = AccessKind::MayRead;
                     }
@@ -430,15 +434,15 @@ impl<'t> VariableUseCollector<'_, 't> {
                 continue;
             };
             match (intent, intrinsic.name) {
-                (Intent::Out, _) => self.deferred.push(VariableUse { kind: AccessKind::Write, ..usage }),
+                (Intent::Out, _) => self.deferred_writes.push(VariableUse { kind: AccessKind::Write, ..usage }),
                 (Intent::InOut, _) => {
-                    self.deferred.push(VariableUse { kind: AccessKind::MayWrite, ..usage.clone() });
-                    self.found.uses.push(usage);
+                    self.deferred_writes.push(VariableUse { kind: AccessKind::MayWrite, ..usage.clone() });
+                    self.unit_uses.uses.push(usage);
                 }
                 (Intent::In, "size" | "shape" | "lbound" | "ubound") => {
-                    self.found.uses.push(VariableUse { kind: AccessKind::Inquire, ..usage });
+                    self.unit_uses.uses.push(VariableUse { kind: AccessKind::Inquire, ..usage });
                 }
-                (Intent::In, "loc" | "c_loc") => self.found.escaped.extend([usage.symbol]),
+                (Intent::In, "loc" | "c_loc") => self.unit_uses.escaped.extend([usage.symbol]),
                 (Intent::In, _) => {}
             }
         }

@@ -3,14 +3,14 @@
 //! Each change of a variable creates a *version*. A trail records the versions that were replaced, so that a branch or
 //! a loop body can be undone in time proportional to its own changes.
 
-use camfort_math::symbolic::{Atom, Condition, SymbolicVariable, Term, constant, place_term, term_size};
+use camfort_math::symbolic::{Atom, Condition, SymbolicVariable, Term, constant, term_size, variable_term};
 use camfort_syntax::print::{Style, expression_text};
 use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{Expression, ExpressionKind, Reference, StatementId, UnitId, intrinsics};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::model::{AccessLoopId, ValueInfo, ValueOrigin};
-use crate::flow::canonical;
+use crate::flow::canonical_symbol;
 use crate::names::{BaseType, ExpressionContext, PartClass, Symbol, SymbolId, SymbolKind};
 use crate::procedures::FileProcedures;
 use crate::values::{ArrayKey, Translator, integer_term, intrinsic_term, logical_condition};
@@ -49,7 +49,7 @@ pub(super) struct ScalarState<'a, 't> {
     procedures: &'a FileProcedures<'t>,
     unit: UnitId,
     /// The variables that the internal procedures of the unit may change.
-    changed_inside: &'a FxHashSet<SymbolId>,
+    changed_by_internal: &'a FxHashSet<SymbolId>,
     constants: OuterConstants,
     /// The statement whose expressions are evaluated.
     pub statement: StatementId,
@@ -59,7 +59,7 @@ pub(super) struct ScalarState<'a, 't> {
     /// The innermost loop and the value of each version. Every change of a variable creates a version, and version 0 is
     /// the value on entry.
     versions: Vec<(Option<AccessLoopId>, KnownValue)>,
-    current: FxHashMap<ChangedStorage, usize>,
+    current_versions: FxHashMap<ChangedStorage, usize>,
     trail: Vec<(ChangedStorage, usize)>,
     /// All changes of variables so far, including the changes that were undone.
     log: Vec<ChangedStorage>,
@@ -82,13 +82,13 @@ impl<'a, 't> ScalarState<'a, 't> {
         ScalarState {
             procedures,
             unit,
-            changed_inside,
+            changed_by_internal: changed_inside,
             constants,
             statement: StatementId::default(),
             scope: None,
             values: Vec::new(),
             versions: vec![(None, KnownValue::Unknown)],
-            current: FxHashMap::default(),
+            current_versions: FxHashMap::default(),
             trail: Vec::new(),
             log: Vec::new(),
             last_changes: FxHashMap::default(),
@@ -107,7 +107,7 @@ impl<'a, 't> ScalarState<'a, 't> {
         while self.trail.len() > mark.trail
             && let Some((storage, version)) = self.trail.pop()
         {
-            self.current.insert(storage, version);
+            self.current_versions.insert(storage, version);
         }
     }
 
@@ -138,7 +138,7 @@ impl<'a, 't> ScalarState<'a, 't> {
 
     /// Gives a value to a variable.
     pub(super) fn set(&mut self, storage: ChangedStorage, value: KnownValue) {
-        let replaced = self.current.insert(storage, self.versions.len()).unwrap_or(0);
+        let replaced = self.current_versions.insert(storage, self.versions.len()).unwrap_or(0);
         self.versions.push((self.scope, value));
         self.trail.push((storage, replaced));
         self.last_changes.insert(storage, self.log.len());
@@ -149,11 +149,11 @@ impl<'a, 't> ScalarState<'a, 't> {
     pub(super) fn has_aliases(&self, symbol: SymbolId) -> bool {
         let variable = self.procedures.resolved.symbol(symbol);
         let is_associate_name = matches!(variable.kind, SymbolKind::AssociateName { .. });
-        variable.is_pointer || variable.is_target || variable.equivalenced || is_associate_name
+        variable.is_pointer || variable.is_target || variable.is_equivalenced || is_associate_name
     }
 
     fn own_version(&self, storage: ChangedStorage) -> usize {
-        self.current.get(&storage).copied().unwrap_or(0)
+        self.current_versions.get(&storage).copied().unwrap_or(0)
     }
 
     /// Returns the number of the latest change that may have affected a variable, including changes by calls and
@@ -164,20 +164,20 @@ impl<'a, 't> ScalarState<'a, 't> {
             || variable.in_common
             || variable.is_volatile
             || self.has_aliases(symbol)
-            || self.changed_inside.contains(&symbol);
+            || self.changed_by_internal.contains(&symbol);
         let is_fixed = matches!(self.versions[direct_version].1, KnownValue::Counter(_))
             || matches!(variable.kind, SymbolKind::Parameter(_));
         if is_shared && !is_fixed { direct_version.max(self.own_version(None)) } else { direct_version }
     }
 
     /// Creates a symbolic variable that may differ in each iteration of the current loop.
-    pub(super) fn fresh(&mut self, origin: ValueOrigin, text: String) -> SymbolicVariable {
+    pub(super) fn fresh_variable(&mut self, origin: ValueOrigin, text: String) -> SymbolicVariable {
         self.push(ValueInfo { origin, scope: self.scope, text, operands: Vec::new(), tests_allocation: false })
     }
 
     /// Creates an unknown condition that stands for unmodelled control flow.
     pub(super) fn unknown_condition(&mut self) -> Condition {
-        Condition::Logical(self.fresh(ValueOrigin::Control, String::new()), true)
+        Condition::Logical(self.fresh_variable(ValueOrigin::Control, String::new()), true)
     }
 
     fn push(&mut self, value: ValueInfo) -> SymbolicVariable {
@@ -200,15 +200,15 @@ impl<'a, 't> ScalarState<'a, 't> {
     pub(super) fn key(&self, reference: &Reference) -> Option<ArrayKey> {
         let resolved = self.procedures.resolved;
         let symbol = resolved.symbol_at(self.statement, reference.parts.first()?.name.name)?;
-        Some(ArrayKey::canonical(resolved, canonical(resolved, symbol), &reference.parts))
+        Some(ArrayKey::canonical(resolved, canonical_symbol(resolved, symbol), &reference.parts))
     }
 
     /// Returns the value of an integer scalar variable or component.
     pub(super) fn integer_variable(&mut self, key: ArrayKey) -> Term {
         match &self.versions[self.version(key.symbol)].1 {
             KnownValue::Integer(term) => term.clone(),
-            KnownValue::Counter(variable) => place_term(*variable),
-            KnownValue::Unknown | KnownValue::Logical(_) => place_term(self.scalar(key)),
+            KnownValue::Counter(variable) => variable_term(*variable),
+            KnownValue::Unknown | KnownValue::Logical(_) => variable_term(self.scalar(key)),
         }
     }
 
@@ -230,7 +230,7 @@ impl<'a, 't> ScalarState<'a, 't> {
     }
 
     /// Returns the symbolic variable that stands for an unmodelled operation: `expressions` joined by `operator`.
-    fn opaque(&mut self, expressions: &[&Expression], operator: &str) -> SymbolicVariable {
+    fn opaque_variable(&mut self, expressions: &[&Expression], operator: &str) -> SymbolicVariable {
         let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
         let (mut operands, mut versions, mut is_repeatable) = (Vec::new(), Vec::new(), true);
         let mut inquired: Option<&Expression> = None;
@@ -280,7 +280,7 @@ impl<'a, 't> ScalarState<'a, 't> {
 
     /// Returns the value of an expression that is used as a scalar integer.
     pub(super) fn integer(&mut self, expression: &Expression) -> Term {
-        self.term(expression).unwrap_or_else(|| place_term(self.opaque(&[expression], "")))
+        self.term(expression).unwrap_or_else(|| variable_term(self.opaque_variable(&[expression], "")))
     }
 
     /// Returns the value of an expression if it is known to be a scalar integer.
@@ -290,7 +290,7 @@ impl<'a, 't> ScalarState<'a, 't> {
 
     fn is_symbolic_constant(&self, symbol: &Symbol) -> bool {
         let texts = &self.procedures.tree.source.texts;
-        let is_included = || symbol.declared.is_some_and(|declared| texts.index_at(declared.start) != 0);
+        let is_included = || symbol.declaration_span.is_some_and(|declared| texts.index_at(declared.start) != 0);
         self.constants == OuterConstants::Symbolic
             && matches!(symbol.kind, SymbolKind::Parameter(_))
             && (!self.procedures.is_local(self.unit, symbol) || is_included())
@@ -303,22 +303,23 @@ impl<'a, 't> ScalarState<'a, 't> {
             && self.procedures.resolved.classify(self.procedures.tree, self.statement, reference).iter().all(is_scalar)
     }
 
-    fn intrinsic(&mut self, expression: &Expression, reference: &Reference) -> Option<Term> {
+    fn intrinsic_term(&mut self, expression: &Expression, reference: &Reference) -> Option<Term> {
         let function = intrinsics::function(self.procedures.tree.names.text(reference.parts[0].name.name))?;
         let list = reference.parts[0].lists.first()?;
         if function.name == "size" || matches!(function.name, "lbound" | "ubound") && list.items.len() == 2 {
-            return Some(place_term(self.opaque(&[expression], "")));
+            return Some(variable_term(self.opaque_variable(&[expression], "")));
         }
         intrinsic_term(self, expression, function, list)
     }
 
     /// Returns the value of an expression that is used as a scalar logical.
     pub(super) fn condition(&mut self, expression: &Expression) -> Condition {
-        logical_condition(self, expression).unwrap_or_else(|| Condition::Logical(self.opaque(&[expression], ""), true))
+        logical_condition(self, expression)
+            .unwrap_or_else(|| Condition::Logical(self.opaque_variable(&[expression], ""), true))
     }
 
     /// Returns the value that an assignment gives to a scalar variable.
-    pub(super) fn assigned(&mut self, symbol: SymbolId, value: &Expression) -> KnownValue {
+    pub(super) fn assigned_value(&mut self, symbol: SymbolId, value: &Expression) -> KnownValue {
         let variable = self.procedures.resolved.symbol(symbol);
         match variable.type_.filter(|_| variable.is_scalar_variable() && !variable.is_volatile) {
             Some(type_) if type_.is_integer() => self.term(value).map_or(KnownValue::Unknown, KnownValue::Integer),
@@ -354,12 +355,12 @@ impl Translator for ScalarState<'_, '_> {
         let symbol = resolved.symbol(key.symbol);
         if matches!(symbol.kind, SymbolKind::Parameter(_) | SymbolKind::Intrinsic)
             && !self.is_symbolic_constant(symbol)
-            && let Some(value) = resolved.constant(tree, id, expression)
+            && let Some(value) = resolved.integer_constant(tree, id, expression)
         {
             return Some(constant(value));
         }
         if matches!(symbol.kind, SymbolKind::Intrinsic) {
-            return self.intrinsic(expression, reference);
+            return self.intrinsic_term(expression, reference);
         }
         if !resolved.type_of(tree, id, reference)?.is_integer() {
             return None;
@@ -367,7 +368,7 @@ impl Translator for ScalarState<'_, '_> {
         if self.is_plain_scalar(reference) {
             return Some(self.integer_variable(key));
         }
-        (resolved.rank(tree, id, expression)? == 0).then(|| place_term(self.opaque(&[expression], "")))
+        (resolved.rank(tree, id, expression)? == 0).then(|| variable_term(self.opaque_variable(&[expression], "")))
     }
 
     fn logical_reference(&mut self, reference: &Reference) -> Option<Condition> {
@@ -379,12 +380,12 @@ impl Translator for ScalarState<'_, '_> {
     }
 
     /// Returns an unknown value, because the symbolic variables of this pass have no definitions.
-    fn merged(&mut self, expression: &Expression, _: Condition, _: Term, _: Term) -> Option<Term> {
-        Some(place_term(self.opaque(&[expression], "")))
+    fn merge_value(&mut self, expression: &Expression, _: Condition, _: Term, _: Term) -> Option<Term> {
+        Some(variable_term(self.opaque_variable(&[expression], "")))
     }
 
     fn unknown_comparison(&mut self, left: &Expression, right: &Expression, is_equality: bool) -> Option<Condition> {
-        Some(Condition::Logical(self.opaque(&[left, right], if is_equality { " == " } else { " < " }), true))
+        Some(Condition::Logical(self.opaque_variable(&[left, right], if is_equality { " == " } else { " < " }), true))
     }
 }
 

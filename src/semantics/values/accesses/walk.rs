@@ -15,7 +15,7 @@ use super::model::{StatementPoint, UnitAccesses};
 use super::subscripts::AccessRecorder;
 use super::uses::{UnitUses, VariableUse};
 use super::values::{ChangedStorage, KnownValue, OuterConstants, ScalarState};
-use crate::flow::{ImplicitEffect, Jumps, canonical, do_loop_exits, ends_program, loops_and_control};
+use crate::flow::{ImplicitEffect, Jumps, canonical_symbol, do_loop_exits, ends_program, loops_and_control};
 use crate::names::{Resolved, SymbolId};
 use crate::procedures::FileProcedures;
 
@@ -49,7 +49,7 @@ pub(super) fn walk<'t>(
         backward: BackwardJumps::new(&graph.jumps),
         control: ControlState::new(ScalarState::new(procedures, unit, changed_inside, constants), exits),
         recorder: AccessRecorder::new(tree, resolved),
-        cases: FxHashMap::default(),
+        case_conditions: FxHashMap::default(),
         possible_stops: Vec::new(),
         has_entry: false,
         points: Vec::new(),
@@ -100,7 +100,7 @@ struct AccessWalker<'a, 't> {
     control: ControlState<'a, 't>,
     recorder: AccessRecorder<'t>,
     /// The condition of each CASE statement that has not been reached yet.
-    cases: FxHashMap<StatementId, Condition>,
+    case_conditions: FxHashMap<StatementId, Condition>,
     possible_stops: Vec<(StatementId, Condition)>,
     has_entry: bool,
     points: Vec<StatementPoint>,
@@ -110,11 +110,11 @@ impl<'a, 't> AccessWalker<'a, 't> {
     fn statement(&mut self, id: StatementId) {
         let kind = &self.tree.statements[id].kind;
         // A jump to END IF arrives after the branches have joined.
-        if matches!(kind, StatementKind::End { .. }) && self.control.innermost() == Some((id, false)) {
+        if matches!(kind, StatementKind::End { .. }) && self.control.innermost_construct() == Some((id, false)) {
             self.record_possible_stop(id - 1);
             self.control.close();
         }
-        self.control.arrive(id);
+        self.control.merge_jumps_to(id);
         if self.backward.targets.binary_search(&id).is_ok() {
             self.begin_repetition(id);
         }
@@ -122,7 +122,7 @@ impl<'a, 't> AccessWalker<'a, 't> {
             self.procedures.implicit_effects(id..=id).iter().map(|(_, effect)| effect.variable()).collect();
         self.control.scalars.forget(&implicit);
         self.execute(id, kind, self.uses_in(id..=id));
-        while self.control.innermost().is_some_and(|(last, _)| last <= id) {
+        while self.control.innermost_construct().is_some_and(|(last, _)| last <= id) {
             self.control.close();
         }
     }
@@ -158,7 +158,7 @@ impl<'a, 't> AccessWalker<'a, 't> {
     }
 
     /// Records the accesses of the given uses of a statement, and forgets the values that they change.
-    fn perform(&mut self, id: StatementId, uses: &[VariableUse<'t>]) {
+    fn record_uses(&mut self, id: StatementId, uses: &[VariableUse<'t>]) {
         for usage in uses {
             self.recorder.record(&mut self.control.scalars, &self.control.guard, usage);
         }
@@ -171,7 +171,7 @@ impl<'a, 't> AccessWalker<'a, 't> {
     fn begin_repetition(&mut self, id: StatementId) {
         let Some(cycle) = self.backward.cycles.iter().find(|cycle| cycle.contains(&id)).cloned() else { return };
         // Every pass comes through the first statement, unless another jump leads into the cycle.
-        if *cycle.start() != id || self.control.is_entered(&cycle) {
+        if *cycle.start() != id || self.control.has_jump_into(&cycle) {
             self.control.guard = self.control.scalars.unknown_condition();
         }
         let changed = self.changes_in(cycle);
@@ -179,7 +179,7 @@ impl<'a, 't> AccessWalker<'a, 't> {
     }
 
     fn record_possible_stop(&mut self, id: StatementId) {
-        let kind = self.tree.statements[id].kind.executed();
+        let kind = self.tree.statements[id].kind.executed_statement();
         let is_handler = matches!(kind, StatementKind::Call { .. } | StatementKind::MacroStatement(_))
             || matches!(kind, StatementKind::InputOutput(transfer) if !transfer.operation.is_input());
         if is_handler && (self.tree.statements[id].kind.action().is_none() || self.control.scalars.statement == id) {
@@ -192,7 +192,7 @@ impl<'a, 't> AccessWalker<'a, 't> {
     }
 
     /// Returns the last statement of the construct that a statement opens, or else the statement itself.
-    fn last_of(&self, id: StatementId) -> StatementId {
+    fn last_statement(&self, id: StatementId) -> StatementId {
         self.construct(id)
             .filter(|construct| construct.headers.first() == Some(&id))
             .map_or(id, |construct| construct.last)
@@ -201,13 +201,13 @@ impl<'a, 't> AccessWalker<'a, 't> {
     fn execute(&mut self, id: StatementId, kind: &'t StatementKind, uses: &'a [VariableUse<'t>]) {
         use StatementKind as Kind;
         let (innermost, guard) = (self.control.scalars.scope, self.control.guard.clone());
-        self.points.push(StatementPoint { statement: id, innermost, guard });
+        self.points.push(StatementPoint { statement: id, innermost_loop: innermost, guard });
         match kind {
             Kind::Assignment { target, value } => self.assign(id, target, value, uses),
-            Kind::If { .. } | Kind::Forall { .. } => self.one_line(id, kind, uses),
+            Kind::If { .. } | Kind::Forall { .. } => self.execute_one_line(id, kind, uses),
             Kind::IfThen(condition) => {
-                self.perform(id, uses);
-                self.open_branch(self.last_of(id), condition);
+                self.record_uses(id, uses);
+                self.open_branch(self.last_statement(id), condition);
             }
             Kind::SelectCase(_) | Kind::SelectType(_) | Kind::SelectRank(_) => self.select(id, kind, uses),
             Kind::ElseIf(..) | Kind::Else(_) | Kind::Case { .. } | Kind::TypeGuard(..) | Kind::RankCase(..) => {
@@ -217,20 +217,20 @@ impl<'a, 't> AccessWalker<'a, 't> {
             Kind::ForallConstruct(header) => self.open_concurrent(id, header, uses),
             Kind::Cycle(name) | Kind::Exit(name) => self.leave_construct(id, *name),
             Kind::Return(_) | Kind::Stop { .. } => {
-                self.perform(id, uses);
+                self.record_uses(id, uses);
                 self.control.jump(id, None);
             }
             Kind::Call { .. } if ends_program(self.tree, self.resolved, id, kind) => {
-                self.perform(id, uses);
+                self.record_uses(id, uses);
                 self.control.jump(id, None);
             }
-            Kind::GoTo(_) | Kind::AssignedGoTo(..) | Kind::ArithmeticIf(..) => self.branch(id, uses, false),
-            Kind::ComputedGoTo(..) | Kind::Call { .. } => self.branch(id, uses, true),
+            Kind::GoTo(_) | Kind::AssignedGoTo(..) | Kind::ArithmeticIf(..) => self.execute_jump(id, uses, false),
+            Kind::ComputedGoTo(..) | Kind::Call { .. } => self.execute_jump(id, uses, true),
             Kind::InputOutput(_) => {
                 // An input item may be a subscript of a later one.
                 let changed = self.changes(uses, id..=id);
                 self.control.scalars.forget(&changed);
-                self.branch(id, uses, true);
+                self.execute_jump(id, uses, true);
             }
             Kind::PointerAssignment { .. }
             | Kind::Allocate { .. }
@@ -249,7 +249,7 @@ impl<'a, 't> AccessWalker<'a, 't> {
             | Kind::ChangeTeam { .. }
             | Kind::End { .. }
             | Kind::MacroStatement(_)
-            | Kind::Unparsed(_) => self.perform(id, uses),
+            | Kind::Unparsed(_) => self.record_uses(id, uses),
             declarative!() | Kind::CrayPointer(_) => self.declare(id, kind),
         }
     }
@@ -272,13 +272,15 @@ impl<'a, 't> AccessWalker<'a, 't> {
     }
 
     fn symbol(&self, id: StatementId, name: Identifier) -> Option<SymbolId> {
-        self.resolved.symbol_at(id, name.name).map(|symbol| canonical(self.resolved, symbol))
+        self.resolved.symbol_at(id, name.name).map(|symbol| canonical_symbol(self.resolved, symbol))
     }
 
     fn assign(&mut self, id: StatementId, target: &Reference, value: &Expression, uses: &[VariableUse<'t>]) {
-        let symbol = target.as_name().filter(|_| !self.tree.hides(id)).and_then(|name| self.symbol(id, name));
-        let known_value = symbol.map_or(KnownValue::Unknown, |symbol| self.control.scalars.assigned(symbol, value));
-        self.perform(id, uses);
+        let symbol =
+            target.as_name().filter(|_| !self.tree.is_fypp_generated(id)).and_then(|name| self.symbol(id, name));
+        let known_value =
+            symbol.map_or(KnownValue::Unknown, |symbol| self.control.scalars.assigned_value(symbol, value));
+        self.record_uses(id, uses);
         let Some(symbol) = symbol.filter(|_| !matches!(known_value, KnownValue::Unknown)) else { return };
         if let KnownValue::Integer(term) = &known_value
             && self.change_counts.get(&symbol) == Some(&1)
@@ -289,13 +291,13 @@ impl<'a, 't> AccessWalker<'a, 't> {
     }
 
     /// Executes a one-line IF or FORALL statement.
-    fn one_line(&mut self, id: StatementId, kind: &'t StatementKind, uses: &'a [VariableUse<'t>]) {
+    fn execute_one_line(&mut self, id: StatementId, kind: &'t StatementKind, uses: &'a [VariableUse<'t>]) {
         let (header_uses, action_uses) = uses.split_at(uses.partition_point(|usage| !usage.is_in_action));
         let depth = self.control.depth();
         if let StatementKind::Forall { header, .. } = kind {
             self.open_concurrent(id, header, header_uses);
         } else if let StatementKind::If { condition, .. } = kind {
-            self.perform(id, header_uses);
+            self.record_uses(id, header_uses);
             self.open_branch(id, condition);
             self.record_possible_stop(id);
         }
@@ -320,19 +322,19 @@ impl<'a, 't> AccessWalker<'a, 't> {
             self.record_possible_stop(id - 1);
         }
         self.control.leave_branch();
-        self.perform(id, uses);
+        self.record_uses(id, uses);
         let condition = if let StatementKind::ElseIf(condition, _) = kind {
             self.control.scalars.condition(condition)
         } else if matches!(kind, StatementKind::Else(_)) {
             Condition::True
         } else {
-            self.cases.remove(&id).unwrap_or_else(|| self.control.scalars.unknown_condition())
+            self.case_conditions.remove(&id).unwrap_or_else(|| self.control.scalars.unknown_condition())
         };
         self.control.enter_branch(condition);
     }
 
     fn select(&mut self, id: StatementId, kind: &'t StatementKind, uses: &[VariableUse<'t>]) {
-        self.perform(id, uses);
+        self.record_uses(id, uses);
         if let (StatementKind::SelectCase(selector), Some(construct)) = (kind, self.construct(id)) {
             let (mut conditions, mut default) = (Vec::new(), None);
             for &header in &construct.headers {
@@ -344,11 +346,11 @@ impl<'a, 't> AccessWalker<'a, 't> {
                 let exact: Option<Vec<_>> = ranges.iter().map(|range| self.case_condition(selector, range)).collect();
                 let condition = exact.map_or_else(|| self.control.scalars.unknown_condition(), Condition::any);
                 conditions.push(condition.not());
-                self.cases.insert(header, condition);
+                self.case_conditions.insert(header, condition);
             }
-            self.cases.extend(default.map(|header| (header, Condition::all(conditions))));
+            self.case_conditions.extend(default.map(|header| (header, Condition::all(conditions))));
         }
-        self.control.open_branches(self.last_of(id));
+        self.control.open_branches(self.last_statement(id));
     }
 
     fn case_condition(&mut self, selector: &Expression, range: &CaseRange) -> Option<Condition> {
@@ -388,20 +390,20 @@ impl<'a, 't> AccessWalker<'a, 't> {
     }
 
     fn open_do(&mut self, id: StatementId, control: &'t DoControl, uses: &[VariableUse<'t>]) {
-        let statements = id..=self.last_of(id);
+        let statements = id..=self.last_statement(id);
         match control {
             DoControl::Concurrent(header) => self.open_concurrent(id, header, uses),
             DoControl::Counted { variable, lower, upper, step } => {
                 let counter =
                     variable.as_name().and_then(|name| self.counter(id, name, [lower, upper], step.as_deref()));
-                self.perform(id, uses);
+                self.record_uses(id, uses);
                 let changed = self.changes_in(statements.clone());
                 self.control.open_loop(statements, counter, &changed);
             }
             DoControl::Forever | DoControl::While(_) => {
                 let changed = self.changes_in(statements.clone());
                 self.control.open_loop(statements, None, &changed);
-                self.perform(id, uses);
+                self.record_uses(id, uses);
                 if let DoControl::While(condition) = control {
                     let condition = self.control.scalars.condition(condition);
                     self.control.assume(condition);
@@ -411,17 +413,17 @@ impl<'a, 't> AccessWalker<'a, 't> {
     }
 
     fn open_concurrent(&mut self, id: StatementId, header: &'t ConcurrentHeader, uses: &[VariableUse<'t>]) {
-        let statements = id..=self.last_of(id);
+        let statements = id..=self.last_statement(id);
         let is_in_mask =
             |usage: &VariableUse<'t>| header.mask.as_ref().is_some_and(|mask| usage.span.start >= mask.span.start);
         let (bound_uses, mask_uses) = uses.split_at(uses.iter().position(is_in_mask).unwrap_or(uses.len()));
-        self.perform(id, bound_uses);
+        self.record_uses(id, bound_uses);
         let changed = self.changes_in(statements.clone());
         let counters: Vec<_> = (header.controls.iter())
             .map(|control| self.counter(id, control.variable, [&control.lower, &control.upper], control.step.as_ref()))
             .collect();
         counters.into_iter().for_each(|counter| self.control.open_loop(statements.clone(), counter, &changed));
-        self.perform(id, mask_uses);
+        self.record_uses(id, mask_uses);
         if let Some(mask) = &header.mask {
             let condition = self.control.scalars.condition(mask);
             self.control.assume(condition);
@@ -447,8 +449,8 @@ impl<'a, 't> AccessWalker<'a, 't> {
     }
 
     /// Executes a statement that may jump to labels, or may also continue with the next statement.
-    fn branch(&mut self, id: StatementId, uses: &[VariableUse<'t>], may_continue: bool) {
-        self.perform(id, uses);
+    fn execute_jump(&mut self, id: StatementId, uses: &[VariableUse<'t>], may_continue: bool) {
+        self.record_uses(id, uses);
         let targets: Vec<StatementId> = self.jumps.targets(id).collect();
         for (index, &target) in targets.iter().enumerate() {
             if !may_continue && index + 1 == targets.len() {

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use camfort_math::symbolic::{Condition, Term, constant, place_term, value_of};
+use camfort_math::symbolic::{Condition, Term, constant, evaluate_term, variable_term};
 use camfort_solve::conditions::{ConditionSolver, Model, Satisfiable};
 
 use super::verdict::CheckedStatement;
 use crate::forward::entry::EntryValues;
 use crate::forward::exits::UnitExits;
-use crate::forward::store::{FactOrigin, Facts, ValueStore, truths};
+use crate::forward::store::{FactOrigin, Facts, ValueStore, boolean_variables};
 use crate::forward::unit::SymbolicUnit;
 
 /// Decides the obligations of a unit. It borrows the parts of the unit that this needs.
@@ -16,36 +16,40 @@ pub struct ObligationChecker<'u> {
     pub(super) store: &'u mut ValueStore,
     pub(super) solver: &'u mut ConditionSolver,
     pub(super) facts: &'u mut Facts,
-    pub(super) entry: &'u EntryValues<'u>,
+    pub(super) entry_values: &'u EntryValues<'u>,
     pub(super) exits: &'u UnitExits,
 }
 
 impl SymbolicUnit<'_> {
     /// Returns the checker for the obligations of this unit.
     pub fn checker(&mut self) -> ObligationChecker<'_> {
-        let SymbolicUnit { store, solver, facts, entry, exits, .. } = self;
-        ObligationChecker { store, solver, facts, entry, exits }
+        let SymbolicUnit { store, solver, facts, entry_values: entry, exits, .. } = self;
+        ObligationChecker { store, solver, facts, entry_values: entry, exits }
     }
 }
 
 impl ObligationChecker<'_> {
     /// Extends conditions with the definitions of their symbolic variables and, if `with_facts` is set, with the
     /// obligations of earlier statements.
-    pub fn with_known(&mut self, conditions: impl IntoIterator<Item = Condition>, with_facts: bool) -> Vec<Condition> {
+    pub fn with_background(
+        &mut self,
+        conditions: impl IntoIterator<Item = Condition>,
+        with_facts: bool,
+    ) -> Vec<Condition> {
         let mut conjuncts: Vec<Condition> = conditions.into_iter().collect();
-        let known_conditions = self.known_of(&conjuncts, with_facts);
+        let known_conditions = self.background_for(&conjuncts, with_facts);
         conjuncts.extend(known_conditions);
         conjuncts
     }
 
     /// Returns the definitions and facts about the variables of the given conditions.
-    pub(super) fn known_of(&mut self, conditions: &[Condition], with_facts: bool) -> Vec<Condition> {
-        self.store.known_of(conditions, with_facts.then_some(&*self.facts))
+    pub(super) fn background_for(&mut self, conditions: &[Condition], with_facts: bool) -> Vec<Condition> {
+        self.store.background_for(conditions, with_facts.then_some(&*self.facts))
     }
 
     /// Returns the origins of a minimal set of facts that contradict the given conditions, in source order.
     pub(super) fn contradicting_facts(&mut self, conditions: &[Condition]) -> Vec<FactOrigin> {
-        let mut question = self.with_known(conditions.iter().cloned(), true);
+        let mut question = self.with_background(conditions.iter().cloned(), true);
         if !self.solver.is_impossible(&question) {
             return Vec::new();
         }
@@ -62,31 +66,31 @@ impl ObligationChecker<'_> {
     }
 
     /// Returns the value of a term, if a condition determines it uniquely.
-    pub fn only_value(&mut self, path_condition: &Condition, term: &Term) -> Option<i64> {
+    pub fn unique_value(&mut self, path_condition: &Condition, term: &Term) -> Option<i64> {
         let query_with = |checker: &mut Self, constraint: Condition| {
             checker.store.with_definitions(Condition::all([path_condition.clone(), constraint]))
         };
         // This bound holds for every realistic value. It only brings the term's variables into the query.
         let query = query_with(self, Condition::at_most(term, &constant(1 << 40))?);
         let Satisfiable::Model(model) = self.solver.satisfiable(&query) else { return None };
-        let value = value_of(term, &|variable| model.get(&variable).copied().unwrap_or_default())?;
+        let value = evaluate_term(term, &|variable| model.get(&variable).copied().unwrap_or_default())?;
         let other_value_query = query_with(self, Condition::equal(term, &constant(value))?.not());
         self.solver.is_impossible(&[other_value_query]).then_some(value)
     }
 
     /// Returns values for which an unproved obligation fails, preferring small ones.
     pub(super) fn counterexample(&mut self, checked: &CheckedStatement) -> Option<(usize, Model)> {
-        for &number in &checked.open {
+        for &number in &checked.unproved {
             let obligation = &checked.obligations[number];
             let broken = obligation.condition.not();
-            let parts = [checked.reached.clone(), obligation.guard.clone(), broken];
-            let question = Condition::all(self.with_known(parts, true));
+            let parts = [checked.path_condition.clone(), obligation.guard.clone(), broken];
+            let question = Condition::all(self.with_background(parts, true));
             let mut variables = Vec::new();
-            question.places(&mut variables);
-            let truths = truths(&question);
+            question.collect_variables(&mut variables);
+            let truths = boolean_variables(&question);
             let numbers = variables.into_iter().filter(|variable| !truths.contains(variable)).collect::<BTreeSet<_>>();
             let small = numbers.into_iter().flat_map(|variable| {
-                let term = place_term(variable);
+                let term = variable_term(variable);
                 [Condition::at_most(&constant(-1), &term), Condition::at_most(&term, &constant(8))]
             });
             let bounded = Condition::all(small.flatten().chain([question.clone()]));

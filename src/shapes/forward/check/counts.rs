@@ -36,8 +36,8 @@ impl Additive for VerdictCounts {
 
 impl VerdictCounts {
     /// Counts the obligations of a statement.
-    pub fn note(&mut self, checked: &CheckedStatement) {
-        let (total, open) = (checked.obligations.len(), checked.open.len());
+    pub fn add_statement(&mut self, checked: &CheckedStatement) {
+        let (total, open) = (checked.obligations.len(), checked.unproved.len());
         self.obligations += total;
         self.hold += total - open;
         match checked.verdict {

@@ -15,27 +15,27 @@ use crate::forward::store::{CalleeStops, Implication, Instance};
 /// An obligation with its instances: copies of its condition for the first and last iterations of the enclosing loops.
 #[derive(Clone)]
 struct InstantiatedObligation {
-    number: usize,
+    index: usize,
     guard: Condition,
     /// The obligation's condition in an arbitrary iteration.
-    here: Condition,
+    condition: Condition,
     instances: Vec<Instance>,
 }
 
 impl InstantiatedObligation {
     /// Returns the facts that hold after the statement has been executed.
     fn facts<'a>(&'a self, path_condition: &'a Condition) -> impl Iterator<Item = Implication> + 'a {
-        let instances = self.instances.iter().map(|instance| (&instance.reached, &instance.condition));
+        let instances = self.instances.iter().map(|instance| (&instance.path_condition, &instance.condition));
         instances
-            .chain([(path_condition, &self.here)])
+            .chain([(path_condition, &self.condition)])
             .map(|(premise, conclusion)| (premise.clone(), conclusion.clone()))
     }
 }
 
 /// Returns the conditions of several obligations and of their instances in loop iterations, up to a size limit. The
 /// flag is `true` if no instance was omitted.
-fn together(obligations: &[InstantiatedObligation]) -> (Vec<Condition>, bool) {
-    let mut parts: Vec<Condition> = obligations.iter().map(|obligation| obligation.here.clone()).collect();
+fn combined_conditions(obligations: &[InstantiatedObligation]) -> (Vec<Condition>, bool) {
+    let mut parts: Vec<Condition> = obligations.iter().map(|obligation| obligation.condition.clone()).collect();
     let mut size: usize = parts.iter().map(Condition::size).sum();
     let max_instances = obligations.iter().map(|obligation| obligation.instances.len()).max().unwrap_or(0);
     for instance in (0..max_instances)
@@ -55,7 +55,7 @@ fn together(obligations: &[InstantiatedObligation]) -> (Vec<Condition>, bool) {
 
 /// Returns the conditions that each extent in `operands` is at least 1, followed by the `guards` of the statement's
 /// parts.
-fn wanted(operands: &[Term], guards: &[Condition]) -> Vec<Condition> {
+fn desired_premises(operands: &[Term], guards: &[Condition]) -> Vec<Condition> {
     let non_empty = operands.iter().filter_map(|extent| Condition::at_most(&constant(1), extent));
     non_empty.chain(guards.iter().cloned()).filter(|condition| *condition != Condition::True).collect()
 }
@@ -70,35 +70,36 @@ pub fn check_statement(
     collected: StatementObligations,
     wants_examples: bool,
 ) -> Option<CheckedStatement> {
-    let StatementObligations { obligations, operands, arrays: mut named_arrays, anomalies, .. } = collected;
+    let StatementObligations { obligations, operand_extents: operands, arrays: mut named_arrays, anomalies, .. } =
+        collected;
     if obligations.is_empty() && anomalies.is_empty() {
         return None;
     }
     let mut checked = CheckedStatement {
         statement: point.statement,
-        chain: point.chain.clone(),
-        reached: point.reached.clone(),
+        enclosing_loops: point.enclosing_loops.clone(),
+        path_condition: point.path_condition.clone(),
         obligations,
-        open: Vec::new(),
-        parts: Vec::new(),
+        unproved: Vec::new(),
+        unproved_conditions: Vec::new(),
         anomalies: Vec::new(),
         verdict: Verdict::Holds,
-        earlier: Vec::new(),
+        earlier_obligations: Vec::new(),
         counterexample: None,
         arrays: Vec::new(),
         proviso: None,
     };
     let mut checker = point.unit.checker();
     if checker.solver.is_exhausted() {
-        checked.open = (0..checked.obligations.len()).collect();
-        checked.verdict = Verdict::Undecided(Gap::Limit);
+        checked.unproved = (0..checked.obligations.len()).collect();
+        checked.verdict = Verdict::Undecided(Gap::BudgetSpent);
         return Some(checked);
     }
-    checker.find_open(&mut checked);
-    checked.anomalies = checker.certain_anomalies(&checked.reached, anomalies);
-    if !checked.open.is_empty() {
+    checker.find_unproved(&mut checked);
+    checked.anomalies = checker.certain_anomalies(&checked.path_condition, anomalies);
+    if !checked.unproved.is_empty() {
         // An equality is reported for the array with the most open obligations.
-        named_arrays.sort_by_key(|array| std::cmp::Reverse(checked.open_subscripts_of(&array.name)));
+        named_arrays.sort_by_key(|array| std::cmp::Reverse(checked.unproved_subscript_count(&array.name)));
         let arrays = CandidateArrays { named: named_arrays, dummies: point.unit.shaped_dummies() };
         point.unit.checker().conclude(&mut checked, &operands, arrays, wants_examples);
     }
@@ -126,12 +127,12 @@ impl ObligationChecker<'_> {
             } else {
                 Condition::True
             };
-            let reachability = self.store.with_definitions(Condition::all([checked.reached.clone(), guard]));
+            let reachability = self.store.with_definitions(Condition::all([checked.path_condition.clone(), guard]));
             match self.solver.can_hold(&[reachability]) {
                 Some(true) => checked.arrays = arrays.named,
                 Some(false) => {
                     checked.verdict = Verdict::Unreachable;
-                    checked.open.clear();
+                    checked.unproved.clear();
                     return;
                 }
                 None => checked.verdict = Verdict::Undecided(Gap::Unreached),
@@ -145,14 +146,14 @@ impl ObligationChecker<'_> {
             .for_each(|(index, (premise, conclusion))| self.facts.add(premise, conclusion, (checked.statement, index)));
     }
 
-    /// Finds the statement's obligations that do not always hold, and stores their indices in `judged.open`.
-    fn find_open(&mut self, checked: &mut CheckedStatement) {
+    /// Finds the statement's obligations that do not always hold, and stores their indices in `unproved`.
+    fn find_unproved(&mut self, checked: &mut CheckedStatement) {
         // The arrays of a statement often have the same bounds and subscripts.
         let mut results = FxHashMap::default();
         for (number, obligation) in checked.obligations.iter().enumerate() {
             let entry = results.entry((&obligation.guard, &obligation.condition));
-            if !*entry.or_insert_with(|| self.always_holds(&checked.reached, obligation)) {
-                checked.open.push(number);
+            if !*entry.or_insert_with(|| self.always_holds(&checked.path_condition, obligation)) {
+                checked.unproved.push(number);
             }
         }
     }
@@ -167,8 +168,8 @@ impl ObligationChecker<'_> {
             return true;
         }
         let broken = condition.not();
-        let context = self.store.relevant(path_condition, &[guard.clone(), broken.clone()]);
-        let question = self.with_known([context, guard.clone(), broken], false);
+        let context = self.store.relevant_conjuncts(path_condition, &[guard.clone(), broken.clone()]);
+        let question = self.with_background([context, guard.clone(), broken], false);
         let is_proved = self.solver.is_impossible(&question);
         if is_proved {
             self.facts.add_proved(path_condition.clone(), claim);
@@ -180,12 +181,12 @@ impl ObligationChecker<'_> {
         let mut certain_anomalies = Vec::new();
         for anomaly in anomalies {
             let guarded_path = Condition::all([path_condition.clone(), anomaly.guard.clone()]);
-            let reachability_query = self.with_known([guarded_path.clone()], true);
+            let reachability_query = self.with_background([guarded_path.clone()], true);
             // A fact may come from a faulty statement, so it can excuse an anomaly but cannot establish one.
-            let intention_query = self.with_known([guarded_path.clone(), anomaly.meant.clone()], false);
+            let intention_query = self.with_background([guarded_path.clone(), anomaly.harmless_if.clone()], false);
             let is_certain =
                 self.solver.is_impossible(&intention_query) && !self.solver.is_impossible(&reachability_query);
-            if is_certain && self.gap(&guarded_path, std::slice::from_ref(&anomaly.meant)).is_none() {
+            if is_certain && self.gap(&guarded_path, std::slice::from_ref(&anomaly.harmless_if)).is_none() {
                 certain_anomalies.push(anomaly);
             }
         }
@@ -194,10 +195,10 @@ impl ObligationChecker<'_> {
 
     /// Returns whether an array operand is certainly empty, given the extents of the operands. Every conformable
     /// operand is then empty too.
-    fn has_empty(&mut self, path_condition: &Condition, operands: &[Term]) -> bool {
+    fn has_empty_operand(&mut self, path_condition: &Condition, operands: &[Term]) -> bool {
         operands.iter().any(|extent| {
             let has_elements = Condition::at_most(&constant(1), extent).unwrap_or(Condition::True);
-            let question = self.with_known([path_condition.clone(), has_elements], false);
+            let question = self.with_background([path_condition.clone(), has_elements], false);
             self.solver.is_impossible(&question)
         })
     }
@@ -206,17 +207,17 @@ impl ObligationChecker<'_> {
     /// non-empty is non-empty.
     fn premises(&mut self, path_condition: &Condition, operands: &[Term], guards: &[Condition]) -> Vec<Condition> {
         let mut premises = vec![path_condition.clone()];
-        let assumptions = wanted(operands, guards);
+        let assumptions = desired_premises(operands, guards);
         if assumptions.is_empty() {
             return premises;
         }
-        let question = self.with_known(premises.iter().chain(&assumptions).cloned(), false);
+        let question = self.with_background(premises.iter().chain(&assumptions).cloned(), false);
         if !self.solver.is_impossible(&question) {
             premises.extend(assumptions);
             return premises;
         }
         for condition in assumptions {
-            let query = self.with_known(premises.iter().cloned().chain([condition.clone()]), false);
+            let query = self.with_background(premises.iter().cloned().chain([condition.clone()]), false);
             if !self.solver.is_impossible(&query) {
                 premises.push(condition);
             }
@@ -232,63 +233,66 @@ impl ObligationChecker<'_> {
         arrays: &CandidateArrays,
     ) -> Vec<(usize, Implication)> {
         checked.verdict = Verdict::Assumed;
-        let obligations = self.instantiate_open(checked, &checked.reached, CalleeStops::Possible);
+        let obligations = self.instantiate_unproved(checked, &checked.path_condition, CalleeStops::Possible);
         let spoken_of: Vec<Condition> = obligations
             .iter()
-            .flat_map(|obligation| [obligation.guard.clone(), checked.obligations[obligation.number].condition.clone()])
+            .flat_map(|obligation| [obligation.guard.clone(), checked.obligations[obligation.index].condition.clone()])
             .collect();
-        let context = self.store.relevant(&checked.reached, &spoken_of);
-        let binding =
-            obligations.iter().filter(|obligation| checked.obligations[obligation.number].tolerance.is_none());
+        let context = self.store.relevant_conjuncts(&checked.path_condition, &spoken_of);
+        let binding = obligations.iter().filter(|obligation| checked.obligations[obligation.index].tolerance.is_none());
         let facts = binding
-            .flat_map(|obligation| obligation.facts(&checked.reached).map(|fact| (obligation.number, fact)))
+            .flat_map(|obligation| obligation.facts(&checked.path_condition).map(|fact| (obligation.index, fact)))
             .collect();
         let guards: Vec<Condition> = obligations.iter().map(|obligation| obligation.guard.clone()).collect();
-        let (parts, has_all) = together(&obligations);
-        checked.parts = parts.clone();
-        let mut premises: Vec<Condition> = std::iter::once(context.clone()).chain(wanted(operands, &guards)).collect();
+        let (parts, has_all) = combined_conditions(&obligations);
+        checked.unproved_conditions = parts.clone();
+        let mut premises: Vec<Condition> =
+            std::iter::once(context.clone()).chain(desired_premises(operands, &guards)).collect();
         // If some values satisfy all obligations, only an equality can still be reported.
-        let full_query = self.with_known(premises.iter().chain(&parts).cloned(), true);
+        let full_query = self.with_background(premises.iter().chain(&parts).cloned(), true);
         // Usually the same query shows that no equality is forced either.
         let unequal = self.unequal_extents(arrays, &parts);
         let needs_no_equality = self.solver.is_possible(&[full_query.as_slice(), &unequal].concat());
         let can_hold = needs_no_equality || !unequal.is_empty() && self.solver.is_possible(&full_query);
         // One call need not reach all statements of the callee.
         let is_direct = |obligation: &&InstantiatedObligation| {
-            !matches!(checked.obligations[obligation.number].subject, Subject::Callee { .. })
+            !matches!(checked.obligations[obligation.index].subject, Subject::Callee { .. })
         };
         let direct_guards: Vec<Condition> = obligations
             .iter()
             .filter(|obligation| !can_hold && is_direct(obligation))
             .map(|obligation| obligation.guard.clone())
             .collect();
-        let is_empty = !(can_hold && has_all) && self.has_empty(&context, operands);
+        let is_empty = !(can_hold && has_all) && self.has_empty_operand(&context, operands);
         let (operands, guards, direct_guards) =
             if is_empty { (&[][..], Vec::new(), Vec::new()) } else { (operands, guards, direct_guards) };
         if !(can_hold && has_all)
-            && let Some(verdict) = self.failing(checked, &context, operands, obligations)
+            && let Some(verdict) = self.failing_verdict(checked, &context, operands, obligations)
         {
             checked.verdict = verdict;
             return Vec::new();
         }
-        let guarded = Condition::all([checked.reached.clone()].into_iter().chain(guards.iter().cloned()));
+        let guarded = Condition::all([checked.path_condition.clone()].into_iter().chain(guards.iter().cloned()));
         if !can_hold {
             let joint_premises = self.premises(&context, operands, &direct_guards);
-            if let Some(verdict) = self.contradicting(&joint_premises, &parts, &guarded) {
-                checked.earlier = self.contradicting_facts(&[joint_premises, parts].concat());
+            if let Some(verdict) = self.contradiction_verdict(&joint_premises, &parts, &guarded) {
+                checked.earlier_obligations = self.contradicting_facts(&[joint_premises, parts].concat());
                 checked.verdict = verdict;
                 return Vec::new();
             }
             premises = self.premises(&context, operands, &guards);
         }
-        let forced =
-            if needs_no_equality { None } else { self.forced_equality(&checked.reached, &premises, &parts, arrays) };
-        let equality = forced.or_else(|| self.equality_at_last(checked, &premises, arrays));
+        let forced = if needs_no_equality {
+            None
+        } else {
+            self.forced_equality(&checked.path_condition, &premises, &parts, arrays)
+        };
+        let equality = forced.or_else(|| self.equality_ignoring_stops(checked, &premises, arrays));
         if let Some(equality) = equality {
             let gap = self.gap_of_equality(&guarded, &parts, &equality.condition());
             if gap.is_none() {
-                premises.extend([checked.reached.clone(), equality.condition().not()]);
-                checked.earlier = self.contradicting_facts(&[premises, parts].concat());
+                premises.extend([checked.path_condition.clone(), equality.condition().not()]);
+                checked.earlier_obligations = self.contradicting_facts(&[premises, parts].concat());
             }
             checked.verdict = gap.map_or(Verdict::OnlyIf(equality), Verdict::Undecided);
         }
@@ -297,7 +301,7 @@ impl ObligationChecker<'_> {
 
     /// Returns the equality of extents that a statement requires, assuming that no callee ends the program. Without
     /// that assumption, a loop might not reach its last iteration.
-    fn equality_at_last(
+    fn equality_ignoring_stops(
         &mut self,
         checked: &CheckedStatement,
         premises: &[Condition],
@@ -306,36 +310,42 @@ impl ObligationChecker<'_> {
         let may_stop = |&region: &LoopRegionId| {
             self.store.may_stop_in(region) && !self.store.regions[region].exits.is_left_early()
         };
-        if arrays.named.is_empty() || !checked.chain.iter().any(may_stop) {
+        if arrays.named.is_empty() || !checked.enclosing_loops.iter().any(may_stop) {
             return None;
         }
-        let path_condition = self.exits.in_each_iteration(&self.store.places, &checked.reached, &checked.chain);
-        let obligations = self.instantiate_open(checked, &path_condition, CalleeStops::Ignored);
-        let (parts, _) = together(&obligations);
+        let path_condition = self.exits.without_iteration_returns(
+            &self.store.variables,
+            &checked.path_condition,
+            &checked.enclosing_loops,
+        );
+        let obligations = self.instantiate_unproved(checked, &path_condition, CalleeStops::Ignored);
+        let (parts, _) = combined_conditions(&obligations);
         // The same instances cannot force anything new.
-        if parts == checked.parts {
+        if parts == checked.unproved_conditions {
             return None;
         }
         let premises: Vec<Condition> = premises
             .iter()
-            .map(|premise| self.exits.in_each_iteration(&self.store.places, premise, &checked.chain))
+            .map(|premise| {
+                self.exits.without_iteration_returns(&self.store.variables, premise, &checked.enclosing_loops)
+            })
             .collect();
         self.forced_equality(&path_condition, &premises, &parts, arrays)
     }
 
     /// Instantiates the open obligations of a statement. Equal obligations share their instances.
-    fn instantiate_open(
+    fn instantiate_unproved(
         &mut self,
         checked: &CheckedStatement,
         path_condition: &Condition,
         stops: CalleeStops,
     ) -> Vec<InstantiatedObligation> {
-        let mut obligations: Vec<InstantiatedObligation> = Vec::with_capacity(checked.open.len());
+        let mut obligations: Vec<InstantiatedObligation> = Vec::with_capacity(checked.unproved.len());
         let mut first_indices = FxHashMap::default();
-        for &number in &checked.open {
+        for &number in &checked.unproved {
             let Obligation { guard, condition, regions, .. } = &checked.obligations[number];
             let first = *first_indices.entry((guard, condition, regions)).or_insert(obligations.len());
-            let equal = obligations.get(first).map(|equal| InstantiatedObligation { number, ..equal.clone() });
+            let equal = obligations.get(first).map(|equal| InstantiatedObligation { index: number, ..equal.clone() });
             obligations.push(equal.unwrap_or_else(|| self.instantiate(checked, path_condition, number, stops)));
         }
         obligations
@@ -350,7 +360,7 @@ impl ObligationChecker<'_> {
         stops: CalleeStops,
     ) -> InstantiatedObligation {
         let obligation = &checked.obligations[number];
-        let chain: Vec<LoopRegionId> = checked.chain.iter().chain(&obligation.regions).copied().collect();
+        let chain: Vec<LoopRegionId> = checked.enclosing_loops.iter().chain(&obligation.regions).copied().collect();
         let guarded_path = Condition::all([path_condition.clone(), obligation.guard.clone()]);
         let mut instances = self.store.instances(&chain, &guarded_path, &obligation.condition, stops);
         // The instances apply only under the guard, which other parts of the statement need not share.
@@ -358,35 +368,41 @@ impl ObligationChecker<'_> {
             instance.condition = Condition::implies(&obligation.guard, instance.condition.clone());
         }
         let guarded_condition = Condition::implies(&obligation.guard, obligation.condition.clone());
-        InstantiatedObligation { number, guard: obligation.guard.clone(), here: guarded_condition, instances }
+        InstantiatedObligation {
+            index: number,
+            guard: obligation.guard.clone(),
+            condition: guarded_condition,
+            instances,
+        }
     }
 
     /// Returns a failing verdict for the first obligation that fails without regard to the statement's other
     /// obligations.
-    fn failing(
+    fn failing_verdict(
         &mut self,
         checked: &CheckedStatement,
         context: &Condition,
         operands: &[Term],
         obligations: Vec<InstantiatedObligation>,
     ) -> Option<Verdict> {
-        for InstantiatedObligation { number, guard, here: guarded_condition, instances } in obligations {
+        for InstantiatedObligation { index: number, guard, condition: guarded_condition, instances } in obligations {
             let premises = self.premises(context, operands, std::slice::from_ref(&guard));
             let parts: Vec<Condition> =
                 instances.iter().map(|instance| instance.condition.clone()).chain([guarded_condition]).collect();
-            let question = self.with_known(premises.iter().chain(&parts).cloned(), false);
+            let question = self.with_background(premises.iter().chain(&parts).cloned(), false);
             if !self.solver.is_impossible(&question) {
                 continue;
             }
             // A loop-invariant failure is not attributed to an iteration.
             let is_loop_dependent = checked.obligations[number]
                 .condition
-                .any_place(&mut |variable| self.store.places.info(variable).region != LoopRegionId::default());
+                .any_variable(&mut |variable| self.store.variables.info(variable).region != LoopRegionId::default());
             let failing_instance = instances.into_iter().filter(|_| is_loop_dependent).find(|instance| {
-                let question = self.with_known(premises.iter().cloned().chain([instance.condition.clone()]), false);
+                let question =
+                    self.with_background(premises.iter().cloned().chain([instance.condition.clone()]), false);
                 self.solver.is_impossible(&question)
             });
-            let guarded_path = Condition::all([checked.reached.clone(), guard]);
+            let guarded_path = Condition::all([checked.path_condition.clone(), guard]);
             let gap = self.gap(&guarded_path, &parts);
             return Some(gap.map_or(Verdict::Fails(number, failing_instance), Verdict::Undecided));
         }
@@ -394,9 +410,14 @@ impl ObligationChecker<'_> {
     }
 
     /// Returns a verdict if a statement's obligations contradict each other or the obligations of earlier statements.
-    fn contradicting(&mut self, premises: &[Condition], parts: &[Condition], guarded: &Condition) -> Option<Verdict> {
+    fn contradiction_verdict(
+        &mut self,
+        premises: &[Condition],
+        parts: &[Condition],
+        guarded: &Condition,
+    ) -> Option<Verdict> {
         let mut contradicts = |with_facts: bool| {
-            let question = self.with_known(premises.iter().chain(parts).cloned(), with_facts);
+            let question = self.with_background(premises.iter().chain(parts).cloned(), with_facts);
             self.solver.is_impossible(&question)
         };
         if !contradicts(true) {
@@ -404,7 +425,7 @@ impl ObligationChecker<'_> {
         }
         let with_facts = !contradicts(false);
         let path_conjuncts = guarded.conjuncts().iter().cloned();
-        let reachability_query = self.with_known(premises.iter().cloned().chain(path_conjuncts), with_facts);
+        let reachability_query = self.with_background(premises.iter().cloned().chain(path_conjuncts), with_facts);
         let is_reached = !self.solver.is_impossible(&reachability_query);
         let gap = if is_reached { self.gap(guarded, parts) } else { Some(Gap::Unreached) };
         Some(gap.map_or(Verdict::Contradicts(with_facts), Verdict::Undecided))

@@ -23,11 +23,11 @@ pub fn dump(
             Verdict::OnlyIf(equality) => format!("only if '{}' is degenerate", equality.array),
             Verdict::Assumed => "assumed".to_owned(),
             Verdict::Unreachable => "unreachable".to_owned(),
-            Verdict::Undecided(gap) => format!("undecided ({})", gap.text(&unit.store.places)),
+            Verdict::Undecided(gap) => format!("undecided ({})", gap.text(&unit.store.variables)),
         };
         let _ = writeln!(out, "line {line}: {verdict}");
         for (number, obligation) in statement.obligations.iter().enumerate() {
-            let mark = if statement.open.contains(&number) { "open" } else { "holds" };
+            let mark = if statement.unproved.contains(&number) { "open" } else { "holds" };
             let _ = writeln!(out, "  {} {}: {} [{mark}]", number + 1, obligation.rule.code, text(unit, obligation));
         }
     }

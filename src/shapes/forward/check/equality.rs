@@ -5,22 +5,22 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use camfort_math::symbolic::{
-    Atom, Condition, Relation, SymbolicVariable, Term, any_place, constant, place_term, places_of,
+    Atom, Condition, Relation, SymbolicVariable, Term, any_variable, collect_variables, constant, variable_term,
 };
 use camfort_solve::conditions::Satisfiable;
 use rustc_hash::FxHashSet;
 
 use super::checker::ObligationChecker;
-use super::verdict::{Equality, within};
+use super::verdict::{Equality, differ_by_at_most};
 use crate::forward::obligation::NamedArray;
-use crate::forward::store::{Aspect, EntryValue, PlaceOrigin, ValueStore};
+use crate::forward::store::{Aspect, EntryValue, ValueStore, VariableOrigin};
 
 /// The largest difference between extents that count as nearly equal. The border that a stencil skips is assumed to be
 /// no wider.
 const MAX_SLACK: i64 = 8;
 /// An extent that is larger than any threshold that programs use for small special cases. If two extents must be nearly
 /// equal only when they are smaller than this, nothing is reported.
-const LARGE: i64 = 1000;
+const LARGE_EXTENT: i64 = 1000;
 
 /// The arrays that are examined to see whether a statement requires two of their extents to be equal.
 pub(super) struct CandidateArrays {
@@ -31,15 +31,15 @@ pub(super) struct CandidateArrays {
 }
 
 /// An equality that a statement may require between two extents of an array, or between an extent and 1.
-struct Candidate {
+struct EqualityCandidate {
     equality: Equality,
     /// The right side of the equality: a second extent, or 1.
-    other: Term,
+    right_side: Term,
     /// The condition that the two extents differ too much to count as nearly equal.
-    far: Condition,
+    far_apart: Condition,
 }
 
-impl Candidate {
+impl EqualityCandidate {
     /// Builds the candidate that two extents of an array are equal, or that an extent is 1. Returns `None` if that is
     /// trivially true or false.
     fn new(
@@ -52,13 +52,13 @@ impl Candidate {
         let equal = Condition::equal(&left.1, &right_extent)?;
         let far_apart_condition = if right.is_some() {
             let with_slack = |slack: i64| right_extent.clone().checked_add_constant(slack);
-            store.within(&left.1, &with_slack(-MAX_SLACK)?, Some(&with_slack(MAX_SLACK)?))?.not()
+            store.within_bounds(&left.1, &with_slack(-MAX_SLACK)?, Some(&with_slack(MAX_SLACK)?))?.not()
         } else {
             equal.not()
         };
         let is_open = !matches!(equal, Condition::True | Condition::False);
         let equality = Equality { array: array.name.clone(), left, right, slack: 0 };
-        is_open.then_some(Candidate { equality, other: right_extent, far: far_apart_condition })
+        is_open.then_some(EqualityCandidate { equality, right_side: right_extent, far_apart: far_apart_condition })
     }
 }
 
@@ -72,19 +72,19 @@ impl ObligationChecker<'_> {
         arrays: &CandidateArrays,
     ) -> Option<Equality> {
         let conditions: Vec<Condition> = premises.iter().chain(parts).chain([path_condition]).cloned().collect();
-        let known_conditions = self.known_of(&conditions, true);
+        let known_conditions = self.background_for(&conditions, true);
         let with_parts: Vec<Condition> = conditions.into_iter().chain(known_conditions.iter().cloned()).collect();
         let mut candidates = self.candidates(arrays, parts);
         // Nothing follows for extents that the obligations do not mention.
         candidates.retain(|candidate| {
-            !candidate.far.any_place(&mut |variable| !with_parts.iter().any(|part| part.mentions(variable)))
+            !candidate.far_apart.any_variable(&mut |variable| !with_parts.iter().any(|part| part.mentions(variable)))
         });
         // Usually no equality is forced, and one query shows that all can be violated together.
-        let all_far = with_parts.iter().chain(candidates.iter().map(|candidate| &candidate.far)).cloned();
+        let all_far = with_parts.iter().chain(candidates.iter().map(|candidate| &candidate.far_apart)).cloned();
         if candidates.is_empty() || candidates.len() > 1 && self.solver.is_possible(&[Condition::all(all_far)]) {
             return None;
         }
-        for Candidate { mut equality, other: right_extent, far: far_apart_condition } in candidates {
+        for EqualityCandidate { mut equality, right_side: right_extent, far_apart: far_apart_condition } in candidates {
             if !self.solver.is_impossible(&[Condition::all(with_parts.iter().cloned().chain([far_apart_condition]))]) {
                 continue;
             }
@@ -97,12 +97,12 @@ impl ObligationChecker<'_> {
             }
             // The shape comes from a caller or from unmodelled code, so requiring a fixed size in each dimension is a
             // contract.
-            let are_external = self.is_given(&equality.left.1) && self.is_given(&right_extent);
-            if are_external && self.only_value(&Condition::all(with_parts.iter().cloned()), &right_extent).is_some() {
+            let are_external = self.is_set_externally(&equality.left.1) && self.is_set_externally(&right_extent);
+            if are_external && self.unique_value(&Condition::all(with_parts.iter().cloned()), &right_extent).is_some() {
                 continue;
             }
             // Contradictory premises imply everything.
-            let large = Condition::at_most(&constant(LARGE), &right_extent).filter(|_| equality.slack > 0);
+            let large = Condition::at_most(&constant(LARGE_EXTENT), &right_extent).filter(|_| equality.slack > 0);
             let with_equality = with_parts.iter().cloned().chain([equality.condition()]).chain(large);
             if !self.solver.is_possible(&[Condition::all(with_equality)]) {
                 continue;
@@ -121,12 +121,12 @@ impl ObligationChecker<'_> {
 
     /// Returns conditions stating that each pair of extents from `candidates` is neither equal nor nearly equal.
     pub(super) fn unequal_extents(&mut self, arrays: &CandidateArrays, parts: &[Condition]) -> Vec<Condition> {
-        self.candidates(arrays, parts).into_iter().map(|candidate| candidate.far).collect()
+        self.candidates(arrays, parts).into_iter().map(|candidate| candidate.far_apart).collect()
     }
 
     /// Returns the possible equalities between extents that the obligations mention. The extents come from the
     /// statement's arrays and the unit's dummy arrays.
-    fn candidates(&mut self, arrays: &CandidateArrays, parts: &[Condition]) -> Vec<Candidate> {
+    fn candidates(&mut self, arrays: &CandidateArrays, parts: &[Condition]) -> Vec<EqualityCandidate> {
         let CandidateArrays { named: named_arrays, dummies } = arrays;
         let arrays = || named_arrays.iter().filter(|array| !array.is_contract);
         let mut pairs = Vec::new();
@@ -141,16 +141,16 @@ impl ObligationChecker<'_> {
                 || right.into_iter().chain([left]).all(|(_, extent)| extent.as_constant().is_none())
         });
         pairs.extend(arrays().flat_map(|array| known_extents(array).map(move |extent| (array, extent, None))));
-        let is_spoken_of = |term| any_place(term, &mut |variable| parts.iter().any(|part| part.mentions(variable)));
+        let is_spoken_of = |term| any_variable(term, &mut |variable| parts.iter().any(|part| part.mentions(variable)));
         let unit_extent = constant(1);
         let mut seen_pairs = FxHashSet::default();
         pairs.retain(|&(_, (_, left), right)| {
             let right_extent = right.map_or(&unit_extent, |(_, extent)| extent);
             // An unmodelled ALLOCATE or assignment may have given the array this shape.
-            let is_made_so = || self.is_made_unseen(left) && self.is_made_unseen(right_extent);
+            let is_made_so = || self.is_from_unmodelled_change(left) && self.is_from_unmodelled_change(right_extent);
             let is_given_so = || {
-                self.is_given(left)
-                    && self.is_given(right_extent)
+                self.is_set_externally(left)
+                    && self.is_set_externally(right_extent)
                     && are_both_equal_to_another(parts, left, right_extent)
             };
             seen_pairs.insert((left.min(right_extent), left.max(right_extent)))
@@ -163,7 +163,7 @@ impl ObligationChecker<'_> {
         let owned = |(dimension, extent): (usize, &Term)| (dimension, extent.clone());
         pairs
             .into_iter()
-            .filter_map(|(array, left, right)| Candidate::new(self.store, array, owned(left), right.map(owned)))
+            .filter_map(|(array, left, right)| EqualityCandidate::new(self.store, array, owned(left), right.map(owned)))
             .collect()
     }
 
@@ -171,7 +171,7 @@ impl ObligationChecker<'_> {
     /// be at most `MAX_SLACK`.
     fn forced_slack(&mut self, conditions: &[Condition], left: &Term, right: &Term) -> i64 {
         let mut is_forced = |slack: i64| {
-            within(left, right, slack).is_some_and(|within_slack| {
+            differ_by_at_most(left, right, slack).is_some_and(|within_slack| {
                 self.solver.is_impossible(&[Condition::all(conditions.iter().cloned().chain([within_slack.not()]))])
             })
         };
@@ -192,7 +192,7 @@ impl ObligationChecker<'_> {
             _ => return false,
         };
         let Some(exceeds_number) = Condition::less(number, extent) else { return false };
-        let question = self.with_known([path_condition.clone(), exceeds_number], false);
+        let question = self.with_background([path_condition.clone(), exceeds_number], false);
         self.solver.is_impossible(&question)
     }
 
@@ -200,8 +200,9 @@ impl ObligationChecker<'_> {
     /// are passed in with their array and the unit builds a square array from one of them, as routines for square
     /// matrices do.
     fn is_contract(&self, left: &Term, right: &Term, arrays: &[NamedArray]) -> bool {
-        let is_on_entry = |extent: &Term| self.is_given(extent) && !self.is_made_unseen(extent);
-        let is_side = |extent: &Term| any_place(extent, &mut |variable| [left, right].contains(&&place_term(variable)));
+        let is_on_entry = |extent: &Term| self.is_set_externally(extent) && !self.is_from_unmodelled_change(extent);
+        let is_side =
+            |extent: &Term| any_variable(extent, &mut |variable| [left, right].contains(&&variable_term(variable)));
         let is_square = |array: &NamedArray| {
             let mut sides = known_extents(array).filter(|(_, extent)| is_side(extent));
             sides.any(|(dimension, side)| {
@@ -216,36 +217,39 @@ impl ObligationChecker<'_> {
     fn may_be_equal_by_definition(&self, left: &Term, right: &Term) -> bool {
         let [left, right] = [left, right].map(|extent| {
             let mut variables = Vec::new();
-            places_of(extent, &mut variables);
+            collect_variables(extent, &mut variables);
             variables
         });
         let is_reread = |&left_variable: &SymbolicVariable| {
             right.iter().any(|&right_variable| {
                 right_variable != left_variable
-                    && self.store.places.info(right_variable).text == self.store.places.info(left_variable).text
+                    && self.store.variables.info(right_variable).text == self.store.variables.info(left_variable).text
             })
         };
-        left.iter().chain(&right).any(|&variable| self.entry.may_be_named_constant(variable))
+        left.iter().chain(&right).any(|&variable| self.entry_values.may_be_named_constant(variable))
             || left.iter().any(is_reread)
     }
 
     /// Returns whether an extent was set by code that is not visible here: it is an extent on entry, or results from an
     /// unmodelled change of shape.
-    fn is_given(&self, extent: &Term) -> bool {
+    fn is_set_externally(&self, extent: &Term) -> bool {
         let is_entry_extent = |entry: &EntryValue| matches!(entry.aspect, Aspect::Extent(_));
-        self.is_made_unseen(extent)
-            || matches!(self.origin(extent), Some(PlaceOrigin::Entry(entry)) if is_entry_extent(entry))
+        self.is_from_unmodelled_change(extent)
+            || matches!(self.origin(extent), Some(VariableOrigin::Entry(entry)) if is_entry_extent(entry))
     }
 
     /// Returns whether an extent results from an unmodelled change of shape.
-    fn is_made_unseen(&self, extent: &Term) -> bool {
-        matches!(self.origin(extent), Some(PlaceOrigin::Opaque(_) | PlaceOrigin::Data(_) | PlaceOrigin::Joined))
+    fn is_from_unmodelled_change(&self, extent: &Term) -> bool {
+        matches!(
+            self.origin(extent),
+            Some(VariableOrigin::Opaque(_) | VariableOrigin::Data(_) | VariableOrigin::Joined)
+        )
     }
 
     /// Returns the origin of a term that is a single symbolic variable.
-    fn origin(&self, term: &Term) -> Option<&PlaceOrigin> {
+    fn origin(&self, term: &Term) -> Option<&VariableOrigin> {
         match term.single_term() {
-            Some((Atom::SymbolicVariable(variable), 1)) => Some(&self.store.places.info(*variable).origin),
+            Some((Atom::SymbolicVariable(variable), 1)) => Some(&self.store.variables.info(*variable).origin),
             _ => None,
         }
     }

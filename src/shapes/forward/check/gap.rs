@@ -8,7 +8,7 @@ use camfort_solve::conditions::Satisfiable;
 
 use super::checker::ObligationChecker;
 use super::verdict::Gap;
-use crate::forward::store::{Aspect, PlaceOrigin, truths};
+use crate::forward::store::{Aspect, VariableOrigin, boolean_variables};
 
 impl ObligationChecker<'_> {
     /// Returns a reason to leave the verdict undecided if an unmodelled part of the path condition depends on the same
@@ -17,8 +17,8 @@ impl ObligationChecker<'_> {
         let mut relevant_variables: Option<BTreeSet<SymbolicVariable>> = None;
         for part in path_condition.conjuncts() {
             let mut variables = Vec::new();
-            part.places(&mut variables);
-            let dependencies = self.store.closure(std::slice::from_ref(part));
+            part.collect_variables(&mut variables);
+            let dependencies = self.store.dependency_closure(std::slice::from_ref(part));
             let sources = self.booleans_in(part);
             let opaque = sources.iter().copied().find(|&variable| self.store.is_opaque(variable));
             let is_truth = opaque.is_some();
@@ -26,13 +26,13 @@ impl ObligationChecker<'_> {
             let read: Vec<SymbolicVariable> =
                 variables.iter().flat_map(|&variable| self.store.inputs_of(variable)).copied().collect();
             if !is_truth && !read.is_empty() {
-                let relevant_variables = relevant_variables.get_or_insert_with(|| self.store.closure(parts));
+                let relevant_variables = relevant_variables.get_or_insert_with(|| self.store.dependency_closure(parts));
                 if read.iter().any(|variable| relevant_variables.contains(variable)) {
                     return variables.into_iter().find(|&variable| self.store.is_opaque(variable)).map(Gap::Opaque);
                 }
             }
             if is_truth {
-                let relevant_variables = relevant_variables.get_or_insert_with(|| self.store.closure(parts));
+                let relevant_variables = relevant_variables.get_or_insert_with(|| self.store.dependency_closure(parts));
                 let other_dependencies = dependencies
                     .iter()
                     .filter(|&&variable| !self.store.is_opaque(variable) || !sources.contains(&variable));
@@ -46,7 +46,7 @@ impl ObligationChecker<'_> {
 
     /// Returns the Boolean variables that occur in a condition or in the definitions of the condition's variables.
     fn booleans_in(&mut self, condition: &Condition) -> BTreeSet<SymbolicVariable> {
-        self.store.defined_by(truths(condition))
+        self.store.definition_closure(boolean_variables(condition))
     }
 
     /// Returns a reason not to report a required equality of extents: an unmodelled test on the path may already imply
@@ -58,49 +58,55 @@ impl ObligationChecker<'_> {
         equality: &Condition,
     ) -> Option<Gap> {
         // An unmodelled truth value may depend on sizes, unless it is a test of data.
-        let is_data_test = |variable: SymbolicVariable| match &self.store.places.info(variable).origin {
-            PlaceOrigin::Data(_) => true,
-            PlaceOrigin::Entry(entry) => entry.aspect == Aspect::Present,
-            PlaceOrigin::Element | PlaceOrigin::Opaque(_) | PlaceOrigin::Counted | PlaceOrigin::Joined => false,
+        let is_data_test = |variable: SymbolicVariable| match &self.store.variables.info(variable).origin {
+            VariableOrigin::Data(_) => true,
+            VariableOrigin::Entry(entry) => entry.aspect == Aspect::Present,
+            VariableOrigin::Element | VariableOrigin::Opaque(_) | VariableOrigin::Counter | VariableOrigin::Joined => {
+                false
+            }
         };
-        let unknown = truths(path_condition).into_iter().find(|&variable| !is_data_test(variable));
+        let unknown = boolean_variables(path_condition).into_iter().find(|&variable| !is_data_test(variable));
         let gap = self.gap(path_condition, parts).or(unknown.map(Gap::Opaque))?;
-        let relevant_variables = self.store.closure(parts);
-        let modelled_condition = self.without_unknown(path_condition, &relevant_variables);
+        let relevant_variables = self.store.dependency_closure(parts);
+        let modelled_condition = self.without_related_unknowns(path_condition, &relevant_variables);
         let question = self.store.with_definitions(Condition::all([modelled_condition, equality.not()]));
         (!matches!(self.solver.satisfiable(&question), Satisfiable::Model(_))).then_some(gap)
     }
 
     /// Returns a condition that implies `condition` and contains no unmodelled value that may depend on the variables
     /// in `relevant_variables`.
-    fn without_unknown(&mut self, condition: &Condition, relevant_variables: &BTreeSet<SymbolicVariable>) -> Condition {
+    fn without_related_unknowns(
+        &mut self,
+        condition: &Condition,
+        relevant_variables: &BTreeSet<SymbolicVariable>,
+    ) -> Condition {
         match condition {
             Condition::All(parts) => {
-                Condition::all(parts.iter().map(|part| self.without_unknown(part, relevant_variables)))
+                Condition::all(parts.iter().map(|part| self.without_related_unknowns(part, relevant_variables)))
             }
             Condition::Any(parts) => {
-                Condition::any(parts.iter().map(|part| self.without_unknown(part, relevant_variables)))
+                Condition::any(parts.iter().map(|part| self.without_related_unknowns(part, relevant_variables)))
             }
             Condition::Logical(..) | Condition::Compare(..) => {
                 let mut variables = Vec::new();
-                condition.places(&mut variables);
-                let sources = self.store.defined_by(variables);
+                condition.collect_variables(&mut variables);
+                let sources = self.store.definition_closure(variables);
                 let is_truth = matches!(condition, Condition::Logical(..));
                 let is_dependent = |variable: &SymbolicVariable| {
                     let reads = self.store.inputs_of(*variable);
-                    match &self.store.places.info(*variable).origin {
-                        PlaceOrigin::Data(_) => reads.iter().any(|read| relevant_variables.contains(read)),
-                        PlaceOrigin::Opaque(_) => {
+                    match &self.store.variables.info(*variable).origin {
+                        VariableOrigin::Data(_) => reads.iter().any(|read| relevant_variables.contains(read)),
+                        VariableOrigin::Opaque(_) => {
                             is_truth || reads.iter().any(|read| relevant_variables.contains(read))
                         }
-                        PlaceOrigin::Entry(entry) => is_truth && entry.aspect != Aspect::Present,
-                        PlaceOrigin::Element | PlaceOrigin::Counted | PlaceOrigin::Joined => false,
+                        VariableOrigin::Entry(entry) => is_truth && entry.aspect != Aspect::Present,
+                        VariableOrigin::Element | VariableOrigin::Counter | VariableOrigin::Joined => false,
                     }
                 };
                 let leading: Vec<_> =
-                    sources.iter().filter_map(|source| self.exits.leading_to_calls.get(source)).cloned().collect();
-                let may_depend =
-                    sources.iter().any(is_dependent) || !self.store.closure(&leading).is_disjoint(relevant_variables);
+                    sources.iter().filter_map(|source| self.exits.call_conditions.get(source)).cloned().collect();
+                let may_depend = sources.iter().any(is_dependent)
+                    || !self.store.dependency_closure(&leading).is_disjoint(relevant_variables);
                 if may_depend { Condition::False } else { condition.clone() }
             }
             Condition::True | Condition::False => condition.clone(),

@@ -1,26 +1,26 @@
 //! Recognises failures that are probably harmless.
 
-use camfort_math::symbolic::{Condition, constant, place_term};
+use camfort_math::symbolic::{Condition, constant, variable_term};
 
 use super::checker::ObligationChecker;
 use super::verdict::{CheckedStatement, Verdict};
 use crate::forward::obligation::{Obligation, Subject, Tolerance};
-use crate::forward::store::{CalleeStops, PlaceOrigin, truths};
+use crate::forward::store::{CalleeStops, VariableOrigin, boolean_variables};
 
 impl ObligationChecker<'_> {
     /// Returns whether a callee certainly accesses elements of a dummy array that lie beyond the end of the actual
     /// argument.
     pub fn exceeds_tolerance(&mut self, checked: &CheckedStatement, obligation: &Obligation) -> bool {
         let Some(Tolerance::UnusedSurplus(fit_condition)) = &obligation.tolerance else { return false };
-        let guarded_path = Condition::all([checked.reached.clone(), obligation.guard.clone()]);
-        let chain = [checked.chain.as_slice(), &obligation.regions].concat();
+        let guarded_path = Condition::all([checked.path_condition.clone(), obligation.guard.clone()]);
+        let chain = [checked.enclosing_loops.as_slice(), &obligation.regions].concat();
         let instances = self
             .store
             .instances(&chain, &guarded_path, fit_condition, CalleeStops::Possible)
             .into_iter()
             .map(|instance| instance.condition);
-        let context = self.store.relevant(&guarded_path, std::slice::from_ref(fit_condition));
-        let question = self.with_known(instances.chain([context, fit_condition.clone()]), false);
+        let context = self.store.relevant_conjuncts(&guarded_path, std::slice::from_ref(fit_condition));
+        let question = self.with_background(instances.chain([context, fit_condition.clone()]), false);
         self.solver.is_impossible(&question)
     }
 
@@ -31,8 +31,11 @@ impl ObligationChecker<'_> {
         if checked.obligations[blamed_index].tolerance.is_none() {
             return;
         }
-        let harmful =
-            checked.open.iter().copied().find(|&index| self.exceeds_tolerance(checked, &checked.obligations[index]));
+        let harmful = checked
+            .unproved
+            .iter()
+            .copied()
+            .find(|&index| self.exceeds_tolerance(checked, &checked.obligations[index]));
         if let Some(harmful) = harmful.filter(|&harmful| harmful != blamed_index) {
             checked.verdict = Verdict::Fails(harmful, None);
         }
@@ -41,29 +44,33 @@ impl ObligationChecker<'_> {
     /// Returns whether a verdict assumes that a loop in a callee runs, although the loop would run only if a size were
     /// zero or negative. For example, `do k = have + 1, want` is meant to be empty in a call that passes 1 for `want`.
     pub(super) fn rests_on_empty_loop(&mut self, checked: &CheckedStatement) -> bool {
-        let blamed_indices =
-            if let Verdict::Fails(number, _) = &checked.verdict { std::slice::from_ref(number) } else { &checked.open };
+        let blamed_indices = if let Verdict::Fails(number, _) = &checked.verdict {
+            std::slice::from_ref(number)
+        } else {
+            &checked.unproved
+        };
         let mut obligations = blamed_indices.iter().map(|&index| &checked.obligations[index]);
         obligations.any(|obligation| {
             matches!(obligation.subject, Subject::Callee { .. })
-                && self.needs_size_below_one(&checked.reached, &obligation.guard)
+                && self.needs_size_below_one(&checked.path_condition, &obligation.guard)
         })
     }
 
     fn needs_size_below_one(&mut self, path_condition: &Condition, guard: &Condition) -> bool {
-        let (mut sizes, truths) = (Vec::new(), truths(guard));
-        guard.places(&mut sizes);
+        let (mut sizes, truths) = (Vec::new(), boolean_variables(guard));
+        guard.collect_variables(&mut sizes);
         sizes.retain(|variable| {
-            !truths.contains(variable) && self.store.places.info(*variable).origin != PlaceOrigin::Counted
+            !truths.contains(variable) && self.store.variables.info(*variable).origin != VariableOrigin::Counter
         });
         if sizes.is_empty() {
             return false;
         }
-        let positive = sizes.into_iter().filter_map(|size| Condition::at_most(&constant(1), &place_term(size)));
-        let context =
-            Condition::all(positive.chain([self.store.relevant(path_condition, std::slice::from_ref(guard))]));
-        let with_guard = self.with_known([context.clone(), guard.clone()], false);
-        let without_guard = self.with_known([context], false);
+        let positive = sizes.into_iter().filter_map(|size| Condition::at_most(&constant(1), &variable_term(size)));
+        let context = Condition::all(
+            positive.chain([self.store.relevant_conjuncts(path_condition, std::slice::from_ref(guard))]),
+        );
+        let with_guard = self.with_background([context.clone(), guard.clone()], false);
+        let without_guard = self.with_background([context], false);
         self.solver.is_impossible(&with_guard) && !self.solver.is_impossible(&without_guard)
     }
 }

@@ -7,7 +7,7 @@ use camfort_syntax::StatementId;
 
 use crate::forward::obligation::{Anomaly, NamedArray, Obligation, Subject};
 use crate::forward::region::LoopRegionId;
-use crate::forward::store::{FactOrigin, Instance, Places};
+use crate::forward::store::{FactOrigin, Instance, VariableTable};
 
 /// The result of checking a statement.
 #[derive(Clone, Debug)]
@@ -47,12 +47,12 @@ impl Equality {
     /// Returns the equality as a condition.
     pub fn condition(&self) -> Condition {
         let right_extent = self.right.as_ref().map_or_else(|| constant(1), |(_, term)| term.clone());
-        within(&self.left.1, &right_extent, self.slack).unwrap_or(Condition::False)
+        differ_by_at_most(&self.left.1, &right_extent, self.slack).unwrap_or(Condition::False)
     }
 }
 
 /// Builds the condition that two terms differ by at most `slack`.
-pub(super) fn within(left: &Term, right: &Term, slack: i64) -> Option<Condition> {
+pub(super) fn differ_by_at_most(left: &Term, right: &Term, slack: i64) -> Option<Condition> {
     if slack == 0 {
         return Condition::equal(left, right);
     }
@@ -66,21 +66,21 @@ pub struct CheckedStatement {
     /// The statement.
     pub statement: StatementId,
     /// The enclosing loops.
-    pub chain: Vec<LoopRegionId>,
+    pub enclosing_loops: Vec<LoopRegionId>,
     /// The path condition.
-    pub reached: Condition,
+    pub path_condition: Condition,
     /// All the statement's obligations.
     pub obligations: Vec<Obligation>,
     /// The indices of the obligations that do not always hold.
-    pub open: Vec<usize>,
-    /// The conditions of the `open` obligations, instantiated for the examined loop iterations.
-    pub parts: Vec<Condition>,
+    pub unproved: Vec<usize>,
+    /// The conditions of the unproved obligations, instantiated for the examined loop iterations.
+    pub unproved_conditions: Vec<Condition>,
     /// The statement's valid but probably unintended behaviours that certainly occur.
     pub anomalies: Vec<Anomaly>,
     /// The verdict.
     pub verdict: Verdict,
     /// The obligations of earlier statements on which the verdict rests. The fault may lie in any of them.
-    pub earlier: Vec<FactOrigin>,
+    pub earlier_obligations: Vec<FactOrigin>,
     /// The index of an unproved obligation, and values for which it fails.
     pub counterexample: Option<(usize, Model)>,
     /// The arrays that the statement names, if the verdict is reported.
@@ -92,7 +92,7 @@ pub struct CheckedStatement {
 
 impl CheckedStatement {
     /// Returns the array that the statement certainly accesses out of bounds.
-    pub fn leaves_bounds_of(&self) -> Option<&str> {
+    pub fn out_of_bounds_array(&self) -> Option<&str> {
         let Verdict::Fails(number, _) = &self.verdict else { return None };
         match &self.obligations[*number].subject {
             Subject::Subscript(subscript) => Some(&subscript.array),
@@ -101,22 +101,22 @@ impl CheckedStatement {
     }
 
     /// Counts the subscripts of an array that are not always within its bounds.
-    pub fn open_subscripts_of(&self, name: &str) -> usize {
+    pub fn unproved_subscript_count(&self, name: &str) -> usize {
         let belongs_to_array = |&&number: &&usize| matches!(&self.obligations[number].subject, Subject::Subscript(subscript) if subscript.array == name);
-        self.open.iter().filter(belongs_to_array).count()
+        self.unproved.iter().filter(belongs_to_array).count()
     }
 }
 
 /// Returns whether all unproved obligations of a statement belong to `rule`.
-pub fn is_of_callee(checked: &CheckedStatement, rule: &'static Rule) -> bool {
-    checked.open.iter().all(|&number| checked.obligations[number].rule == rule)
+pub fn all_unproved_have_rule(checked: &CheckedStatement, rule: &'static Rule) -> bool {
+    checked.unproved.iter().all(|&number| checked.obligations[number].rule == rule)
 }
 
 /// The reason why a failure cannot be shown to be certain.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Gap {
     /// The unit's solver budget was already spent.
-    Limit,
+    BudgetSpent,
     /// Whether the statement is reached depends on this unmodelled value, which may be related to the obligation.
     Opaque(SymbolicVariable),
     /// No known path to the statement satisfies the obligations of earlier statements.
@@ -125,9 +125,9 @@ pub enum Gap {
 
 impl Gap {
     /// Formats the reason as a clause.
-    pub fn text(self, variables: &Places) -> String {
+    pub fn text(self, variables: &VariableTable) -> String {
         match self {
-            Gap::Limit => "the limit on solver queries for this procedure was reached".to_owned(),
+            Gap::BudgetSpent => "the limit on solver queries for this procedure was reached".to_owned(),
             Gap::Opaque(variable) => format!("depends on '{}', whose value is unknown", variables.info(variable).text),
             Gap::Unreached => "no input is known to reach the statement".to_owned(),
         }

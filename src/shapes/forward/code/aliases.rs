@@ -36,7 +36,7 @@ impl<'t> UnitCode<'t> {
         let (last, before) = reference.parts.split_last()?;
         let owner = Reference { parts: before.iter().cloned().collect() };
         let type_ = self.resolved.type_of(self.tree, id, &owner)?.derived()?;
-        Some(self.resolved.component(type_, self.tree.names.text(last.name.name))?.properties)
+        Some(self.resolved.component(type_, self.tree.names.text(last.name.name))?.attributes)
     }
 
     /// Returns the references whose bounds or allocation a statement may change.

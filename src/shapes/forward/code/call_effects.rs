@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use camfort_project::program::calls::{CallForm, CallResolution, CallSite};
-use camfort_semantics::flow::{FlowPosition, canonical};
+use camfort_semantics::flow::{FlowPosition, canonical_symbol};
 use camfort_semantics::names::{SymbolId, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::intrinsics::{LibraryProcedure, library_procedure};
@@ -16,7 +16,7 @@ use crate::forward::summary::{ProcedureSummary, SharedChanges};
 
 impl<'t> UnitCode<'t> {
     /// Collects the calls of a statement. Returns `None` if it has none.
-    pub(super) fn found_calls(&self, position: FlowPosition) -> Option<StatementCalls<'t>> {
+    pub(super) fn collect_calls(&self, position: FlowPosition) -> Option<StatementCalls<'t>> {
         let (callees, id) = (self.callees, self.flow.statements[position]);
         let has_effects = self.flow.effects.calls.binary_search(&position).is_ok();
         if !has_effects && callees.sites(id).is_empty() {
@@ -28,9 +28,9 @@ impl<'t> UnitCode<'t> {
         let (mut unchanged, mut changed) = (BTreeSet::new(), BTreeSet::new());
         let mut shared_changes = SharedChanges::default();
         for call in &explicit_calls {
-            let dummies = changed_by(call, &mut shared_changes);
+            let dummies = changed_arguments_per_callee(call, &mut shared_changes);
             if dummies.is_none() {
-                shared_changes.add_all(&SharedChanges::any());
+                shared_changes.add_all(&SharedChanges::everything());
             }
             for (position, argument) in call.site.arguments.iter().enumerate() {
                 let key = argument.reference().and_then(|reference| self.key_of(id, reference));
@@ -41,13 +41,13 @@ impl<'t> UnitCode<'t> {
         unchanged.retain(|key| !changed.contains(key));
         // An unparsed statement or a namelist group of a module has the effects of a call.
         if explicit_calls.is_empty() && has_effects {
-            shared_changes = SharedChanges::any();
+            shared_changes = SharedChanges::everything();
         }
         let objects = explicit_calls.iter().filter_map(|call| {
             let (_, object) = call.site.reference?.parts.split_last()?;
             Some(ArrayKey::canonical(
                 self.resolved,
-                canonical(self.resolved, self.resolved.symbol_at(id, object.first()?.name.name)?),
+                canonical_symbol(self.resolved, self.resolved.symbol_at(id, object.first()?.name.name)?),
                 object,
             ))
         });
@@ -58,10 +58,10 @@ impl<'t> UnitCode<'t> {
         let changed_shared = self.changed_shared(&explicit_calls, &shared_changes);
         Some(StatementCalls {
             reshaped,
-            objects,
+            passed_objects: objects,
             all: explicit_calls,
             operations,
-            kept: unchanged,
+            unchanged_arguments: unchanged,
             shared_changes,
             changed_shared,
         })
@@ -80,7 +80,7 @@ impl<'t> UnitCode<'t> {
             let in_common = self.resolved.symbol(variable.symbol).in_common;
             changed.set(
                 index,
-                summarised.has(in_common, &variable.root) && variable.name.as_deref().is_none_or(may_reach),
+                summarised.may_change(in_common, &variable.root) && variable.name.as_deref().is_none_or(may_reach),
             );
         }
         changed
@@ -138,7 +138,8 @@ impl<'t> UnitCode<'t> {
         };
         self.calls(id).all.iter().filter(|call| call.site.span.start < end).any(|call| {
             let mut shared = SharedChanges::default();
-            changed_by(call, &mut shared).is_none_or(|changed| changed.concat().contains(&true)) || !shared.is_empty()
+            changed_arguments_per_callee(call, &mut shared).is_none_or(|changed| changed.concat().contains(&true))
+                || !shared.is_empty()
         })
     }
 
@@ -166,7 +167,7 @@ impl<'t> UnitCode<'t> {
                 let dummy = interface.and_then(|interface| interface.dummies.get(position?));
                 let keeps_shape = match dummy {
                     Some(dummy) => {
-                        let properties = dummy.properties;
+                        let properties = dummy.attributes;
                         let has_fixed_bounds = !properties.allocatable && !properties.pointer;
                         let is_derived = dummy.type_.is_none_or(|type_| type_.derived().is_some());
                         properties.intent == Some(Intent::In) && !properties.pointer || has_fixed_bounds && !is_derived
@@ -184,7 +185,7 @@ impl<'t> UnitCode<'t> {
         if matches!(self.tree.statements[id].kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_)) {
             for name in camfort_semantics::flow::names_in_text(self.tree, &self.tree.statements[id]) {
                 reshaped_symbols
-                    .extend(self.resolved.symbol_at(id, name).map(|symbol| canonical(self.resolved, symbol)));
+                    .extend(self.resolved.symbol_at(id, name).map(|symbol| canonical_symbol(self.resolved, symbol)));
             }
         }
         reshaped_symbols
@@ -194,16 +195,16 @@ impl<'t> UnitCode<'t> {
 /// Returns whether the argument with index `argument` keeps its bounds, whichever procedure the call invokes.
 fn keeps_bounds(call: &ProcedureCall<'_>, argument: usize) -> bool {
     let preserves_bounds = |callee: &ProcedureSummary| {
-        let position = callee.positions(call.site)[argument];
+        let position = callee.dummy_positions(call.site)[argument];
         position.and_then(|position| callee.dummies.get(position)).is_some_and(|dummy| !dummy.is_deferred)
     };
-    matches!(call.site.resolution, CallResolution::Library(LibraryProcedure::Changes(_)))
+    matches!(call.site.resolution, CallResolution::Library(LibraryProcedure::ChangesOnly(_)))
         || !call.callees.is_empty() && call.callees.iter().all(|callee| callee.as_deref().is_some_and(preserves_bounds))
 }
 
 /// Returns, for each procedure that a call may invoke, which of the arguments it may change, and adds its other side
 /// effects to `shared`. Returns `None` if the effects are not known.
-fn changed_by(call: &ProcedureCall<'_>, shared: &mut SharedChanges) -> Option<Vec<Vec<bool>>> {
+fn changed_arguments_per_callee(call: &ProcedureCall<'_>, shared: &mut SharedChanges) -> Option<Vec<Vec<bool>>> {
     if let [None] = call.callees.as_slice() {
         return Some(vec![changed_by_library(call.site)?]);
     }
@@ -223,19 +224,19 @@ fn changed_by_library(site: &CallSite<'_>) -> Option<Vec<bool>> {
     let procedure = match site.resolution {
         CallResolution::Library(procedure) => procedure,
         // The effects of the statement list the arguments that an intrinsic subroutine defines.
-        CallResolution::Intrinsic => LibraryProcedure::ChangesArguments,
+        CallResolution::Intrinsic => LibraryProcedure::ChangesAnyArgument,
         // The project contains the library, but no summary of this procedure is available.
         CallResolution::Known(_) | CallResolution::OneOf(_) | CallResolution::Unknown => {
             library_procedure(site.external?)?
         }
     };
     let is_changed = |position: Option<usize>| match procedure {
-        LibraryProcedure::Changes(changed) => {
+        LibraryProcedure::ChangesOnly(changed) => {
             site.has_keywords() || position.is_none_or(|index| changed.contains(&index))
         }
-        LibraryProcedure::ChangesArguments => {
+        LibraryProcedure::ChangesAnyArgument => {
             let dummy = site.interface.and_then(|interface| interface.dummies.get(position?));
-            dummy.is_none_or(|dummy| !dummy.properties.value && dummy.properties.intent != Some(Intent::In))
+            dummy.is_none_or(|dummy| !dummy.attributes.value && dummy.attributes.intent != Some(Intent::In))
         }
     };
     Some(site.positions().into_iter().map(is_changed).collect())
@@ -243,5 +244,5 @@ fn changed_by_library(site: &CallSite<'_>) -> Option<Vec<bool>> {
 
 /// Returns which arguments of a call a procedure may change; `None` if the arguments do not fit the procedure.
 fn changed_arguments(callee: &ProcedureSummary, site: &CallSite<'_>) -> Option<Vec<bool>> {
-    callee.positions(site).into_iter().map(|position| Some(callee.dummies.get(position?)?.is_changed)).collect()
+    callee.dummy_positions(site).into_iter().map(|position| Some(callee.dummies.get(position?)?.is_changed)).collect()
 }

@@ -35,26 +35,26 @@ pub struct StatementCalls<'t> {
     /// among the implicit effects of the unit.
     pub operations: Vec<ProcedureCall<'t>>,
     /// The arguments that the calls leave unchanged.
-    pub kept: BTreeSet<ArrayKey>,
+    pub unchanged_arguments: BTreeSet<ArrayKey>,
     /// The non-local variables that the calls may change.
     pub shared_changes: SharedChanges,
     /// The [shared variables](super::UnitCode::shared_variables) that the calls may change, according to both
     /// `shared_changes` and whole-program analysis.
     pub changed_shared: FixedBitSet,
     /// The objects whose type-bound procedures are called.
-    pub objects: Vec<ArrayKey>,
+    pub passed_objects: Vec<ArrayKey>,
     /// The variables that the calls may reshape.
     pub reshaped: BTreeSet<SymbolId>,
 }
 
 impl<'t> StatementCalls<'t> {
     /// Returns the call that a reference makes.
-    pub fn made_by(&self, reference: &Reference) -> Option<&ProcedureCall<'t>> {
+    pub fn call_for(&self, reference: &Reference) -> Option<&ProcedureCall<'t>> {
         self.all.iter().find(|call| call.site.is_made_by(reference))
     }
 
     /// Returns the call of the defined operation or assignment whose last operand is `operand`.
-    pub fn ending_with(&self, operand: &Expression) -> Option<&ProcedureCall<'t>> {
+    pub fn operation_ending_with(&self, operand: &Expression) -> Option<&ProcedureCall<'t>> {
         self.operations
             .iter()
             .find(|call| call.site.arguments.last().and_then(|argument| argument.expression()) == Some(operand))

@@ -14,8 +14,8 @@ impl UnitCode<'_> {
     /// Returns the local integers to which every iteration of a loop adds the same constant, with that constant.
     pub fn increments(&self, region: &LoopRegion) -> Vec<(ArrayKey, i64)> {
         let (tree, flow) = (self.tree, self.flow);
-        let Some(header) = region.of_loop.map(|id| flow.loops.loops[id].header) else { return Vec::new() };
-        let body = || (region.first.raw() + 1..=region.end.raw()).map(FlowPosition::from_raw);
+        let Some(header) = region.do_loop.map(|id| flow.loops.loops[id].header) else { return Vec::new() };
+        let body = || (region.first.raw() + 1..=region.last.raw()).map(FlowPosition::from_raw);
         let mut steps: Vec<(ArrayKey, FlowPosition, i64)> = Vec::new();
         for position in body() {
             let id = flow.statements[position];
@@ -31,10 +31,11 @@ impl UnitCode<'_> {
             let steps_of_variable = || steps.iter().filter(|(step_key, ..)| step_key == key);
             let is_changed_otherwise = flow.effects.changes.iter().any(|&(symbol, change_position)| {
                 let is_step = || steps_of_variable().any(|&(_, position, _)| position == change_position);
-                let is_unchanged_argument = || self.calls(flow.statements[change_position]).kept.contains(key);
+                let is_unchanged_argument =
+                    || self.calls(flow.statements[change_position]).unchanged_arguments.contains(key);
                 symbol == key.symbol
                     && region.first <= change_position
-                    && change_position <= region.end
+                    && change_position <= region.last
                     && !is_step()
                     && !is_unchanged_argument()
             });
@@ -52,12 +53,17 @@ impl UnitCode<'_> {
         let (name, key) = (target.as_name()?.name, self.key_of(id, target)?);
         let variable = self.resolved.symbol(key.symbol);
         let is_counter = variable.is_scalar_variable() && variable.type_.is_some_and(|type_| type_.is_integer());
-        if !is_counter || self.is_shared(key.symbol) || !self.has_own_values(key.symbol) || self.tree.hides(id) {
+        if !is_counter
+            || self.is_shared(key.symbol)
+            || !self.is_unaliased(key.symbol)
+            || self.tree.is_fypp_generated(id)
+        {
             return None;
         }
         let context = ExpressionContext { tree: self.tree, resolved: self.resolved, statement: id };
-        let step =
-            sums::increment(value, &|operand| context.constant(operand), &|operand| as_name(operand) == Some(name))?;
+        let step = sums::increment(value, &|operand| context.integer_constant(operand), &|operand| {
+            as_name(operand) == Some(name)
+        })?;
         Some((key, step))
     }
 }
@@ -65,5 +71,6 @@ impl UnitCode<'_> {
 /// Returns whether a statement may transfer control to a later statement of its loop, or to the next iteration.
 fn may_skip_statements(tree: &Tree, id: StatementId) -> bool {
     use StatementKind::{Cycle, MacroStatement, Unparsed};
-    may_jump(tree, id) || matches!(tree.statements[id].kind.executed(), Cycle(_) | MacroStatement(_) | Unparsed(_))
+    may_jump(tree, id)
+        || matches!(tree.statements[id].kind.executed_statement(), Cycle(_) | MacroStatement(_) | Unparsed(_))
 }

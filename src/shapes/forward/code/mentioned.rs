@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use camfort_semantics::flow::{FlowPosition, UnitFlow, canonical};
+use camfort_semantics::flow::{FlowPosition, UnitFlow, canonical_symbol};
 use camfort_semantics::names::{Resolved, SymbolId};
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::visit::walk_references;
@@ -31,7 +31,7 @@ impl KeyRange {
 
 /// The variables that a unit mentions.
 #[derive(Debug, Default)]
-pub struct Mentioned {
+pub struct MentionedVariables {
     /// The mentioned variables and components. They are sorted, so the parts of a structure follow the structure.
     pub keys: IndexVec<KeyId, ArrayKey>,
     /// The integer arrays whose elements are referenced, keyed by the positions at which they may change.
@@ -40,10 +40,10 @@ pub struct Mentioned {
     pub(super) with_doubtful_names: FxHashSet<StatementId>,
 }
 
-impl Mentioned {
+impl MentionedVariables {
     /// Collects the variables that a unit mentions.
     pub(super) fn new(tree: &Tree, resolved: &Resolved, flow: &UnitFlow) -> Self {
-        let mut mentions = Mentioned::default();
+        let mut mentions = MentionedVariables::default();
         let mut keys: FxHashSet<ArrayKey> = FxHashSet::default();
         let mut arrays: BTreeMap<SymbolId, BTreeSet<ArrayKey>> = BTreeMap::new();
         for &id in &flow.statements {
@@ -54,7 +54,7 @@ impl Mentioned {
                     mentions.with_doubtful_names.insert(id);
                 }
                 let is_integer_element = is_integer_element(tree, resolved, id, symbol, reference);
-                let symbol = canonical(resolved, symbol);
+                let symbol = canonical_symbol(resolved, symbol);
                 if is_integer_element {
                     arrays.entry(symbol).or_default().insert(ArrayKey::canonical(resolved, symbol, &reference.parts));
                 }

@@ -15,7 +15,7 @@ impl UnitCode<'_> {
         let variable = self.resolved.symbol(symbol);
         let statement_calls = |position: FlowPosition| self.calls(self.flow.statements[position]);
         let is_object =
-            |&position: &FlowPosition| statement_calls(position).objects.iter().any(|key| key.symbol == symbol);
+            |&position: &FlowPosition| statement_calls(position).passed_objects.iter().any(|key| key.symbol == symbol);
         let is_structure = variable.type_.is_some_and(|type_| type_.derived().is_some());
         if variable.is_target
             || variable.is_volatile
@@ -30,7 +30,7 @@ impl UnitCode<'_> {
         let first = changes.partition_point(|&(changed_symbol, _)| changed_symbol < symbol);
         let key = ArrayKey { symbol, components: Vec::new() };
         let mut symbol_changes = changes[first..].iter().take_while(|(changed_symbol, _)| *changed_symbol == symbol);
-        symbol_changes.any(|&(_, position)| !statement_calls(position).kept.contains(&key))
+        symbol_changes.any(|&(_, position)| !statement_calls(position).unchanged_arguments.contains(&key))
     }
 
     /// Returns the variables that the unit may pass to functions whose declarations are missing.
@@ -47,7 +47,7 @@ impl UnitCode<'_> {
         for symbol in self.mentioned.symbols() {
             if self.resolved.symbol(symbol).is_scalar_variable()
                 && let Some(value) = self.initial_value(symbol)
-                && self.has_own_values(symbol)
+                && self.is_unaliased(symbol)
                 && !self.is_shared(symbol)
                 && !self.may_change(symbol)
             {
@@ -59,10 +59,10 @@ impl UnitCode<'_> {
 
     /// Returns the value that this file declares for an integer or logical scalar; a logical value is 0 or 1.
     pub fn initial_value(&self, symbol: SymbolId) -> Option<Term> {
-        let (statement, value) = self.initial.of_variable(symbol)?;
+        let (statement, value) = self.initial_values.variable_value(symbol)?;
         let type_ = self.resolved.symbol(symbol).type_?;
         if type_.is_integer() {
-            return self.resolved.constant(self.tree, statement, value).map(constant);
+            return self.resolved.integer_constant(self.tree, statement, value).map(constant);
         }
         let ExpressionKind::Literal(literal) = &value.kind else { return None };
         let LiteralKind::Logical(truth) = literal.kind else { return None };

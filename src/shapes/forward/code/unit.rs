@@ -4,7 +4,7 @@ use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
 use camfort_project::program::{DeclaredArrays, InitialValues, variable_name};
-use camfort_semantics::flow::{FlowPosition, UnitFlow, canonical, ends_program, selector_of};
+use camfort_semantics::flow::{FlowPosition, UnitFlow, canonical_symbol, ends_program, selector_of};
 use camfort_semantics::names::{BaseType, Resolved, ScopeKind, SymbolId, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::visit::{Access, walk_references};
@@ -12,7 +12,7 @@ use camfort_syntax::{Argument, ExpressionKind, Reference, StatementId, Statement
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::called::StatementCalls;
-use super::mentioned::{KeyRange, Mentioned};
+use super::mentioned::{KeyRange, MentionedVariables};
 use crate::forward::store::EntryVariable;
 use crate::forward::summary::Callees;
 
@@ -25,9 +25,9 @@ pub struct UnitParts<'t> {
     /// The control flow and data flow of the unit.
     pub flow: &'t UnitFlow,
     /// The arrays that the file declares.
-    pub declared: &'t DeclaredArrays<'t>,
+    pub declared_arrays: &'t DeclaredArrays<'t>,
     /// The initial values that the file declares.
-    pub initial: &'t InitialValues<'t>,
+    pub initial_values: &'t InitialValues<'t>,
     /// The summaries of the unit's callees.
     pub callees: &'t dyn Callees,
     /// The unit's dummy arguments in order.
@@ -45,16 +45,16 @@ pub struct UnitCode<'t> {
     /// The control flow and data flow of the unit.
     pub flow: &'t UnitFlow,
     /// The arrays that the file declares.
-    pub declared: &'t DeclaredArrays<'t>,
+    pub declared_arrays: &'t DeclaredArrays<'t>,
     /// The summaries of the unit's callees.
     pub callees: &'t dyn Callees,
     /// The unit's dummy arguments in order.
     pub dummies: Vec<Option<SymbolId>>,
     /// The scalars and arrays that the unit mentions.
-    pub mentioned: Mentioned,
+    pub mentioned: MentionedVariables,
     /// The sorted positions of calls that may end the program, according to the known summaries.
     pub stopping_calls: Vec<FlowPosition>,
-    pub(super) initial: &'t InitialValues<'t>,
+    pub(super) initial_values: &'t InitialValues<'t>,
     pub(super) changed_by_internal: &'t BTreeSet<SymbolId>,
     /// The associate names, each with the variable or component that it denotes.
     pub(super) associations: Vec<(SymbolId, ArrayKey)>,
@@ -63,7 +63,7 @@ pub struct UnitCode<'t> {
     /// The calls of each statement that has any.
     calls: FxHashMap<StatementId, StatementCalls<'t>>,
     no_calls: StatementCalls<'t>,
-    shared: OnceCell<Vec<SharedVariable>>,
+    shared_variables: OnceCell<Vec<SharedVariable>>,
     /// The mentioned variables that have a program-wide name.
     globals: OnceCell<FxHashMap<String, SymbolId>>,
 }
@@ -83,23 +83,32 @@ pub struct SharedVariable {
 impl<'t> UnitCode<'t> {
     /// Collects the variables and the calls of a unit.
     pub fn new(parts: UnitParts<'t>) -> Self {
-        let UnitParts { tree, resolved, flow, declared, initial, callees, dummies, changed_by_internal } = parts;
+        let UnitParts {
+            tree,
+            resolved,
+            flow,
+            declared_arrays: declared,
+            initial_values: initial,
+            callees,
+            dummies,
+            changed_by_internal,
+        } = parts;
         let mut code = UnitCode {
             tree,
             resolved,
             flow,
-            declared,
+            declared_arrays: declared,
             callees,
             dummies,
-            mentioned: Mentioned::new(tree, resolved, flow),
+            mentioned: MentionedVariables::new(tree, resolved, flow),
             stopping_calls: Vec::new(),
-            initial,
+            initial_values: initial,
             changed_by_internal,
             associations: Vec::new(),
             passed_to_undeclared: OnceCell::new(),
             calls: FxHashMap::default(),
             no_calls: StatementCalls::default(),
-            shared: OnceCell::new(),
+            shared_variables: OnceCell::new(),
             globals: OnceCell::new(),
         };
         let associations = code.mentioned.symbols().filter_map(|name| {
@@ -109,7 +118,7 @@ impl<'t> UnitCode<'t> {
         });
         code.associations = associations.collect();
         for (position, &id) in flow.statements.iter_enumerated() {
-            let Some(calls) = code.found_calls(position) else { continue };
+            let Some(calls) = code.collect_calls(position) else { continue };
             if calls.has_stop() {
                 code.stopping_calls.push(position);
             }
@@ -136,7 +145,7 @@ impl<'t> UnitCode<'t> {
 
     /// Returns the mentioned variables that other procedures may change.
     pub fn shared_variables(&self) -> &[SharedVariable] {
-        self.shared.get_or_init(|| {
+        self.shared_variables.get_or_init(|| {
             let is_variable =
                 |&symbol: &SymbolId| !matches!(self.resolved.symbol(symbol).kind, SymbolKind::Parameter(_));
             let variable = |symbol: SymbolId| SharedVariable {
@@ -156,9 +165,9 @@ impl<'t> UnitCode<'t> {
 
     /// Returns whether a variable cannot change under another name: it is not VOLATILE, equivalenced, a pointer or a
     /// target.
-    pub fn has_own_values(&self, symbol: SymbolId) -> bool {
+    pub fn is_unaliased(&self, symbol: SymbolId) -> bool {
         let variable = self.resolved.symbol(symbol);
-        !(variable.is_volatile || variable.equivalenced || variable.is_pointer || variable.is_target)
+        !(variable.is_volatile || variable.is_equivalenced || variable.is_pointer || variable.is_target)
     }
 
     /// Returns the rank of an array that is not a component.
@@ -174,7 +183,9 @@ impl<'t> UnitCode<'t> {
         if let Some(position) = self.dummies.iter().position(|dummy| *dummy == Some(symbol)) {
             return EntryVariable::Dummy(position);
         }
-        self.declared.global_name(self.tree, self.resolved, symbol).map_or(EntryVariable::Local, EntryVariable::Global)
+        self.declared_arrays
+            .global_name(self.tree, self.resolved, symbol)
+            .map_or(EntryVariable::Local, EntryVariable::Global)
     }
 
     /// Returns the symbol of the variable with a program-wide name, if this unit mentions the variable.
@@ -223,12 +234,13 @@ impl<'t> UnitCode<'t> {
         let symbol = self.resolved.symbol_at(id, reference.parts.first()?.name.name)?;
         let (_, before) = reference.parts.split_last()?;
         let is_single_object = before.iter().all(|part| part.lists.is_empty());
-        is_single_object.then(|| ArrayKey::canonical(self.resolved, canonical(self.resolved, symbol), &reference.parts))
+        is_single_object
+            .then(|| ArrayKey::canonical(self.resolved, canonical_symbol(self.resolved, symbol), &reference.parts))
     }
 
     /// Returns another component of the object that has the component `key`. `name` is a data name such as
     /// `grid::field%nx`.
-    pub fn sibling(&self, key: &ArrayKey, name: &str) -> Option<ArrayKey> {
+    pub fn sibling_component(&self, key: &ArrayKey, name: &str) -> Option<ArrayKey> {
         let mut sibling = key.clone();
         *sibling.components.last_mut()? = self.tree.names.get(name.rsplit('%').next()?)?;
         Some(sibling)
@@ -242,18 +254,18 @@ impl<'t> UnitCode<'t> {
 
     /// Returns whether a statement, or its action if it is a one-line IF, ends the program.
     pub fn ends_program(&self, id: StatementId) -> bool {
-        ends_program(self.tree, self.resolved, id, self.tree.statements[id].kind.executed())
+        ends_program(self.tree, self.resolved, id, self.tree.statements[id].kind.executed_statement())
     }
 
     /// Returns the loop variable of a DO statement.
-    pub fn counted_by(&self, header: StatementId) -> Option<SymbolId> {
+    pub fn loop_variable(&self, header: StatementId) -> Option<SymbolId> {
         let StatementKind::Do { control: camfort_syntax::DoControl::Counted { variable, .. }, .. } =
             &self.tree.statements[header].kind
         else {
             return None;
         };
         let symbol = self.resolved.symbol_at(header, variable.as_name()?.name)?;
-        Some(canonical(self.resolved, symbol))
+        Some(canonical_symbol(self.resolved, symbol))
     }
 
     /// Returns the variables in the parentheses after undeclared names: `x` in `f(x)`, if the declaration of `f` is

@@ -7,7 +7,7 @@ use camfort_semantics::names::SymbolId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::forward::code::UnitCode;
-use crate::forward::store::{Places, ValueStore};
+use crate::forward::store::{ValueStore, VariableTable};
 
 /// The facts about a program: those derived from its code, and those stated in the configuration.
 #[derive(Clone, Copy)]
@@ -64,7 +64,7 @@ impl<'t> AppliedFacts<'t> {
     /// Adds a condition to the definition of an entry value. `source` is the sentence that says why it holds.
     pub(crate) fn add_fact(
         &mut self,
-        variables: &mut Places,
+        variables: &mut VariableTable,
         variable: SymbolicVariable,
         condition: Condition,
         source: String,
@@ -76,7 +76,7 @@ impl<'t> AppliedFacts<'t> {
 
     /// Returns one sentence for each whole-program fact on which the given conditions and arrays depend.
     pub(crate) fn sources(&self, store: &mut ValueStore, conditions: &[Condition], arrays: &[&str]) -> Vec<String> {
-        let variables = store.closure(conditions);
+        let variables = store.dependency_closure(conditions);
         let array_sources = arrays.iter().filter_map(|&array| self.array_sources.get(array));
         let value_sources = variables.iter().filter_map(|variable| self.value_sources.get(variable)).flatten();
         let mut sources: Vec<String> = Vec::new();
@@ -111,11 +111,11 @@ pub struct FactContradiction<'t> {
 
 /// The status, in one unit, of the facts that the configuration states.
 #[derive(Default)]
-pub(crate) struct StatedInUnit<'t> {
+pub(crate) struct StatedFactStatus<'t> {
     /// The facts that are assumed on entry.
     pub assumed: Vec<&'t StatedFact>,
     /// The symbolic values of the names that occur in stated facts but are not declared in the unit.
-    pub unknown: FxHashMap<&'t str, Term>,
+    pub undeclared_values: FxHashMap<&'t str, Term>,
     /// The facts that are false on entry.
     pub contradictions: Vec<FactContradiction<'t>>,
 }

@@ -4,7 +4,7 @@ mod applied;
 mod program_facts;
 mod values;
 
-pub(super) use applied::StatedInUnit;
+pub(super) use applied::StatedFactStatus;
 pub use applied::{FactContradiction, ProgramFacts};
 pub(super) use program_facts::sum_term;
 pub(super) use values::EntryValues;

@@ -4,7 +4,7 @@
 //! source. The known bounds of a deferred-shape array replace its unknown bounds. Each use records the origin of the
 //! fact, so that a finding can show it.
 
-use camfort_math::symbolic::{Condition, SymbolicVariable, Term, constant, maximum, place_term};
+use camfort_math::symbolic::{Condition, SymbolicVariable, Term, constant, maximum, variable_term};
 use camfort_project::program::data::{DataClass, DataFact, DataFactKind, SizeOperand, SizeSum, data_class};
 use camfort_semantics::names::{SymbolId, SymbolKind};
 use camfort_semantics::values::ArrayKey;
@@ -12,39 +12,39 @@ use camfort_semantics::values::ArrayKey;
 use super::values::EntryValues;
 use crate::forward::element::ArrayElement;
 use crate::forward::region::LoopRegionId;
-use crate::forward::store::{Aspect, EntryValue, EntryVariable, PlaceInfo, PlaceOrigin, Places};
+use crate::forward::store::{Aspect, EntryValue, EntryVariable, VariableInfo, VariableOrigin, VariableTable};
 
 impl<'t> EntryValues<'t> {
     /// Returns the entry value of a variable if it is a module-level size variable.
     pub(super) fn module_size(
         &mut self,
-        variables: &mut Places,
+        variables: &mut VariableTable,
         key: &ArrayKey,
         text: &str,
     ) -> Option<SymbolicVariable> {
         let class = key.components.is_empty().then(|| data_class(self.code.tree, self.code.resolved, key.symbol, &[]));
         let Some(DataClass::Size(name)) = class else { return None };
-        let variable = self.variable_place(variables, &name);
+        let variable = self.module_variable(variables, &name);
         variables.rename(variable, text);
         Some(variable)
     }
 
     /// Returns the value of a module-level size variable, given its program-wide name, if the value cannot change while
     /// the unit runs.
-    pub(crate) fn fixed_value(&mut self, variables: &mut Places, name: &str) -> Option<Term> {
-        self.applied.is_fixed_name(name).then(|| place_term(self.variable_place(variables, name)))
+    pub(crate) fn fixed_value(&mut self, variables: &mut VariableTable, name: &str) -> Option<Term> {
+        self.applied_facts.is_fixed_name(name).then(|| variable_term(self.module_variable(variables, name)))
     }
 
-    fn variable_place(&mut self, variables: &mut Places, name: &str) -> SymbolicVariable {
-        if let Some(&cached_variable) = self.applied.variables.get(name) {
+    fn module_variable(&mut self, variables: &mut VariableTable, name: &str) -> SymbolicVariable {
+        if let Some(&cached_variable) = self.applied_facts.variables.get(name) {
             return cached_variable;
         }
         let root = EntryVariable::Global(name.to_owned());
-        let origin = PlaceOrigin::Entry(EntryValue { root, components: Vec::new(), aspect: Aspect::Value }.into());
+        let origin = VariableOrigin::Entry(EntryValue { root, components: Vec::new(), aspect: Aspect::Value }.into());
         let text = name.rsplit(':').next().unwrap_or(name).into();
-        let variable = variables.add(PlaceInfo { text, region: LoopRegionId::new(0), origin, definition: None });
-        self.applied.variables.insert(name.to_owned(), variable);
-        if let Some(fact) = self.applied.program.derived.fact(name) {
+        let variable = variables.add(VariableInfo { text, region: LoopRegionId::new(0), origin, definition: None });
+        self.applied_facts.variables.insert(name.to_owned(), variable);
+        if let Some(fact) = self.applied_facts.program.derived.fact(name) {
             self.define_size(variables, variable, fact, None);
         }
         variable
@@ -54,7 +54,7 @@ impl<'t> EntryValues<'t> {
     /// elsewhere.
     pub(super) fn apply_facts(
         &mut self,
-        variables: &mut Places,
+        variables: &mut VariableTable,
         key: &ArrayKey,
         aspect: Aspect,
         variable: SymbolicVariable,
@@ -63,7 +63,7 @@ impl<'t> EntryValues<'t> {
             Aspect::Value if !key.components.is_empty() => {
                 if let DataClass::Size(name) =
                     data_class(self.code.tree, self.code.resolved, key.symbol, &key.components)
-                    && let Some(fact) = self.applied.program.derived.fact(&name)
+                    && let Some(fact) = self.applied_facts.program.derived.fact(&name)
                 {
                     self.define_size(variables, variable, fact, Some(key));
                 }
@@ -74,18 +74,18 @@ impl<'t> EntryValues<'t> {
             Aspect::Value if self.code.dummies.contains(&Some(key.symbol)) => {
                 self.define_argument(variables, variable, key);
             }
-            Aspect::Value | Aspect::Extent(_) | Aspect::Lower(_) | Aspect::Present | Aspect::Storage => {}
+            Aspect::Value | Aspect::Extent(_) | Aspect::LowerBound(_) | Aspect::Present | Aspect::Storage => {}
         }
     }
 
     fn define_size(
         &mut self,
-        variables: &mut Places,
+        variables: &mut VariableTable,
         variable: SymbolicVariable,
         fact: &DataFact,
         component: Option<&ArrayKey>,
     ) -> Option<()> {
-        let (value, name, origin) = (place_term(variable), variables.info(variable).text.clone(), &fact.origin);
+        let (value, name, origin) = (variable_term(variable), variables.info(variable).text.clone(), &fact.origin);
         let (condition, source) = match &fact.kind {
             DataFactKind::Initial(initial) => (
                 Condition::equal(&value, &constant(*initial))?,
@@ -109,28 +109,38 @@ impl<'t> EntryValues<'t> {
             }
             DataFactKind::Bounds(_) => return None,
         };
-        self.applied.add_fact(variables, variable, condition, source);
+        self.applied_facts.add_fact(variables, variable, condition, source);
         Some(())
     }
 
-    fn define_argument(&mut self, variables: &mut Places, variable: SymbolicVariable, dummy: &ArrayKey) -> Option<()> {
-        let facts = self.applied.program.derived.caller_facts(self.applied.procedure);
+    fn define_argument(
+        &mut self,
+        variables: &mut VariableTable,
+        variable: SymbolicVariable,
+        dummy: &ArrayKey,
+    ) -> Option<()> {
+        let facts = self.applied_facts.program.derived.caller_facts(self.applied_facts.procedure);
         let fact = facts.iter().find(|fact| fact.dimension.is_none() && fact.dummy == self.code.name_of(dummy))?;
         let value = fact.extent.as_constant()?;
         let source = format!("every call passes {value} for '{}', as at {}", fact.dummy, fact.origin);
-        self.applied.add_fact(variables, variable, Condition::equal(&place_term(variable), &constant(value))?, source);
+        self.applied_facts.add_fact(
+            variables,
+            variable,
+            Condition::equal(&variable_term(variable), &constant(value))?,
+            source,
+        );
         Some(())
     }
 
     fn define_extent(
         &mut self,
-        variables: &mut Places,
+        variables: &mut VariableTable,
         variable: SymbolicVariable,
         dummy: &ArrayKey,
         dimension: usize,
     ) -> Option<()> {
         let name = self.code.name_of(dummy);
-        let facts = self.applied.program.derived.caller_facts(self.applied.procedure);
+        let facts = self.applied_facts.program.derived.caller_facts(self.applied_facts.procedure);
         let fact = facts.iter().find(|fact| fact.dummy == name && fact.dimension == Some(dimension))?;
         let extent = sum_term(&fact.extent, |operand| self.operand(variables, operand, None))?;
         let source = format!(
@@ -139,10 +149,10 @@ impl<'t> EntryValues<'t> {
             dimension + 1,
             fact.origin
         );
-        self.applied.add_fact(
+        self.applied_facts.add_fact(
             variables,
             variable,
-            Condition::equal(&place_term(variable), &maximum(vec![constant(0), extent])?)?,
+            Condition::equal(&variable_term(variable), &maximum(vec![constant(0), extent])?)?,
             source,
         );
         Some(())
@@ -152,20 +162,20 @@ impl<'t> EntryValues<'t> {
     /// `component`.
     pub(crate) fn operand(
         &mut self,
-        variables: &mut Places,
+        variables: &mut VariableTable,
         operand: &SizeOperand,
         component: Option<&ArrayKey>,
     ) -> Option<Term> {
         match operand {
-            SizeOperand::Variable(name) => Some(place_term(self.variable_place(variables, name))),
-            SizeOperand::Sibling(name) => self.value(variables, &self.code.sibling(component?, name)?),
+            SizeOperand::Variable(name) => Some(variable_term(self.module_variable(variables, name))),
+            SizeOperand::Sibling(name) => self.value(variables, &self.code.sibling_component(component?, name)?),
             SizeOperand::Local(name, element) => self.dummy_value(variables, name, *element),
             SizeOperand::Extent(..) => None,
         }
     }
 
     /// Returns the entry value of a dummy argument, or of one of its elements.
-    fn dummy_value(&mut self, variables: &mut Places, name: &str, element: Option<i64>) -> Option<Term> {
+    fn dummy_value(&mut self, variables: &mut VariableTable, name: &str, element: Option<i64>) -> Option<Term> {
         let is_named = |&symbol: &SymbolId| {
             let dummy = self.code.resolved.symbol(symbol);
             self.code.tree.names.text(dummy.name) == name && matches!(dummy.kind, SymbolKind::Variable)
@@ -173,8 +183,9 @@ impl<'t> EntryValues<'t> {
         let array =
             ArrayKey { symbol: self.code.dummies.iter().flatten().copied().find(is_named)?, components: Vec::new() };
         let Some(subscript) = element else { return self.value(variables, &array) };
-        let element = ArrayElement { array, values: None, subscripts: vec![constant(subscript)] };
-        let new = || variables.term(format!("{name}({subscript})"), LoopRegionId::new(0), PlaceOrigin::Element);
+        let element = ArrayElement { array, version: None, subscripts: vec![constant(subscript)] };
+        let new =
+            || variables.fresh_term(format!("{name}({subscript})"), LoopRegionId::new(0), VariableOrigin::Element);
         Some(self.elements.entry(element).or_insert_with(new).clone())
     }
 
@@ -185,11 +196,12 @@ impl<'t> EntryValues<'t> {
         else {
             return None;
         };
-        let DataFact { kind: DataFactKind::Bounds(bounds), origin } = self.applied.program.derived.fact(&name)? else {
+        let DataFact { kind: DataFactKind::Bounds(bounds), origin } = self.applied_facts.program.derived.fact(&name)?
+        else {
             return None;
         };
         let array = self.code.name_of(key);
-        self.applied
+        self.applied_facts
             .array_sources
             .entry(array)
             .or_insert_with_key(|array_name| format!("'{array_name}' is allocated at {origin}"));

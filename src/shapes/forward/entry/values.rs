@@ -1,6 +1,6 @@
 //! The symbolic variables that stand for values on entry to a unit.
 
-use camfort_math::symbolic::{Condition, SymbolicVariable, Term, constant, place_term};
+use camfort_math::symbolic::{Condition, SymbolicVariable, Term, constant, variable_term};
 use camfort_semantics::names::{BaseType, SymbolId, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::{Reference, StatementId};
@@ -10,13 +10,13 @@ use super::applied::{AppliedFacts, ProgramFacts};
 use crate::forward::code::UnitCode;
 use crate::forward::element::ArrayElement;
 use crate::forward::region::LoopRegionId;
-use crate::forward::store::{Aspect, EntryValue, PlaceInfo, PlaceOrigin, Places};
+use crate::forward::store::{Aspect, EntryValue, VariableInfo, VariableOrigin, VariableTable};
 
 /// The entry values that a unit has used so far. Each is created on first use, with the facts that apply to it.
 pub(crate) struct EntryValues<'t> {
     pub(super) code: &'t UnitCode<'t>,
     /// The whole-program facts that have been applied so far.
-    pub applied: AppliedFacts<'t>,
+    pub applied_facts: AppliedFacts<'t>,
     /// The values of the array elements that the unit has read, including elements of arrays that changed after entry.
     pub elements: FxHashMap<ArrayElement, Term>,
     variables: FxHashMap<(ArrayKey, Aspect), SymbolicVariable>,
@@ -28,17 +28,22 @@ impl<'t> EntryValues<'t> {
     /// Creates an empty table of entry values for a unit.
     pub(crate) fn new(code: &'t UnitCode<'t>, program: ProgramFacts<'t>) -> Self {
         let (elements, variables, symbols) = Default::default();
-        EntryValues { code, applied: AppliedFacts::new(code, program), elements, variables, symbols }
+        EntryValues { code, applied_facts: AppliedFacts::new(code, program), elements, variables, symbols }
     }
 
     /// Returns the entry value of a scalar, or `None` if the scalar may change under another name, as a pointer target
     /// may.
-    pub(crate) fn value(&mut self, variables: &mut Places, key: &ArrayKey) -> Option<Term> {
-        self.code.has_own_values(key.symbol).then(|| place_term(self.place(variables, key, Aspect::Value)))
+    pub(crate) fn value(&mut self, variables: &mut VariableTable, key: &ArrayKey) -> Option<Term> {
+        self.code.is_unaliased(key.symbol).then(|| variable_term(self.variable(variables, key, Aspect::Value)))
     }
 
     /// Returns the symbolic variable for an entry value.
-    pub(crate) fn place(&mut self, variables: &mut Places, key: &ArrayKey, aspect: Aspect) -> SymbolicVariable {
+    pub(crate) fn variable(
+        &mut self,
+        variables: &mut VariableTable,
+        key: &ArrayKey,
+        aspect: Aspect,
+    ) -> SymbolicVariable {
         if let Some(&cached_variable) = self.variables.get(&(key.clone(), aspect)) {
             return cached_variable;
         }
@@ -52,17 +57,18 @@ impl<'t> EntryValues<'t> {
                 Some(1) => format!("size({name})"),
                 _ => format!("size({name},{})", dimension + 1),
             },
-            Aspect::Lower(dimension) => format!("lbound({name},{})", dimension + 1),
+            Aspect::LowerBound(dimension) => format!("lbound({name},{})", dimension + 1),
             Aspect::Present => format!("present({name})"),
             Aspect::Storage => format!("the storage of {name}"),
         };
         let module_size = if aspect == Aspect::Value { self.module_size(variables, key, &text) } else { None };
         let variable = module_size.unwrap_or_else(|| {
-            let origin = PlaceOrigin::Entry(EntryValue { root: self.code.root(key.symbol), components, aspect }.into());
-            variables.add(PlaceInfo { text: text.into(), region: LoopRegionId::new(0), origin, definition: None })
+            let origin =
+                VariableOrigin::Entry(EntryValue { root: self.code.root(key.symbol), components, aspect }.into());
+            variables.add(VariableInfo { text: text.into(), region: LoopRegionId::new(0), origin, definition: None })
         });
         if let Aspect::Extent(_) = aspect
-            && let Some(definition) = Condition::at_most(&constant(0), &place_term(variable))
+            && let Some(definition) = Condition::at_most(&constant(0), &variable_term(variable))
         {
             variables.define(variable, definition);
         }
@@ -76,7 +82,7 @@ impl<'t> EntryValues<'t> {
     /// symbolic variable.
     pub(crate) fn named_constant(
         &mut self,
-        variables: &mut Places,
+        variables: &mut VariableTable,
         statement: StatementId,
         reference: &Reference,
     ) -> Option<Term> {
@@ -87,7 +93,11 @@ impl<'t> EntryValues<'t> {
             return None;
         }
         let key = ArrayKey { symbol, components: Vec::new() };
-        Some(self.code.initial_value(symbol).unwrap_or_else(|| place_term(self.place(variables, &key, Aspect::Value))))
+        Some(
+            self.code
+                .initial_value(symbol)
+                .unwrap_or_else(|| variable_term(self.variable(variables, &key, Aspect::Value))),
+        )
     }
 
     /// Returns whether a symbolic variable is a named constant of unknown value.

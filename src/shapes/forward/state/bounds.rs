@@ -18,7 +18,7 @@ pub struct DimensionBounds {
 
 impl DimensionBounds {
     /// Returns `upper - lower + 1`, which equals the extent unless the result is negative.
-    pub fn distance(&self) -> Option<Term> {
+    pub fn signed_extent(&self) -> Option<Term> {
         difference(self.upper.as_ref()?, &self.lower)?.checked_add_constant(1)
     }
 }

@@ -1,6 +1,6 @@
 //! Creates the symbolic value or shape of a version when it is first read.
 
-use camfort_math::symbolic::{Atom, Condition, Term, constant, place_term};
+use camfort_math::symbolic::{Atom, Condition, Term, constant, variable_term};
 use camfort_semantics::values::ArrayKey;
 use thin_vec::ThinVec;
 
@@ -9,7 +9,7 @@ use super::history::{Change, Junction};
 use super::versions::{ON_ENTRY, SymbolicState, Version};
 use crate::forward::code::KeyId;
 use crate::forward::region::LoopRegionId;
-use crate::forward::store::{Aspect, PlaceOrigin};
+use crate::forward::store::{Aspect, VariableOrigin};
 use crate::forward::unit::SymbolicUnit;
 
 impl SymbolicUnit<'_> {
@@ -37,16 +37,16 @@ impl SymbolicUnit<'_> {
         }
         let key = self.history.keys[id].clone();
         let value = match self.history.values.changes[version].clone() {
-            Change::Entry => place_term(self.entry_place(&key, Aspect::Value)),
+            Change::Entry => variable_term(self.entry_variable(&key, Aspect::Value)),
             Change::Assigned(value) => value,
-            Change::Renewed(region) => self.unknown(self.code.name_of(&key), region),
+            Change::Renewed(region) => self.unknown_term(self.code.name_of(&key), region),
             Change::Joined(junction, paths) => {
                 let terms = paths.iter().map(|path| self.value_at(id, path.get(id))).collect();
-                self.store.joined(|| self.code.name_of(&key), junction.conditions(), terms, junction.region)
+                self.store.joined_value(|| self.code.name_of(&key), junction.conditions(), terms, junction.region)
             }
             Change::Repeated { region, current, first } => {
                 let (current, first) = (self.value_at(id, current.get(id)), self.value_at(id, first.get(id)));
-                self.note_first_value(region, &current, &first);
+                self.record_first_value(region, &current, &first);
                 current
             }
         };
@@ -73,9 +73,9 @@ impl SymbolicUnit<'_> {
             Change::Repeated { region, current, first } => {
                 let (current, first) = (self.shape_at(id, current.get(id)), self.shape_at(id, first.get(id)));
                 for (new, old) in current.iter().zip(&first).flat_map(|(new, old)| new.iter().zip(old.iter())) {
-                    self.note_first_value(region, &new.lower, &old.lower);
+                    self.record_first_value(region, &new.lower, &old.lower);
                     if let (Some(new), Some(old)) = (&new.extent, &old.extent) {
-                        self.note_first_value(region, new, old);
+                        self.record_first_value(region, new, old);
                     }
                 }
                 current
@@ -86,7 +86,7 @@ impl SymbolicUnit<'_> {
     }
 
     /// Records that the symbolic variable `current` equals `first` in the first iteration of a loop.
-    fn note_first_value(&mut self, region: LoopRegionId, current: &Term, first: &Term) {
+    fn record_first_value(&mut self, region: LoopRegionId, current: &Term, first: &Term) {
         if current != first
             && let Some((Atom::SymbolicVariable(variable), 1)) = current.single_term()
         {
@@ -94,8 +94,8 @@ impl SymbolicUnit<'_> {
         }
     }
 
-    fn unknown(&mut self, text: String, region: LoopRegionId) -> Term {
-        self.store.places.term(text, region, PlaceOrigin::Opaque(ThinVec::new()))
+    fn unknown_term(&mut self, text: String, region: LoopRegionId) -> Term {
+        self.store.variables.fresh_term(text, region, VariableOrigin::Opaque(ThinVec::new()))
     }
 
     /// Returns the dimensions of an array that may have been allocated again.
@@ -114,12 +114,12 @@ impl SymbolicUnit<'_> {
         let name = self.code.name_of(key);
         let mut dimensions = Vec::with_capacity(rank);
         for dimension in 1..=rank {
-            let lower = self.unknown(format!("lbound({name},{dimension})"), region);
-            let extent = self.unknown(extent_name(&name, dimension, rank), region);
+            let lower = self.unknown_term(format!("lbound({name},{dimension})"), region);
+            let extent = self.unknown_term(extent_name(&name, dimension, rank), region);
             if let (Some(definition), Some((Atom::SymbolicVariable(variable), _))) =
                 (Condition::at_most(&constant(0), &extent), extent.single_term())
             {
-                self.store.places.define(*variable, definition);
+                self.store.variables.define(*variable, definition);
             }
             let unbounded = DimensionBounds { lower: constant(1), upper: None, extent: None };
             dimensions.push(from_extent(lower, extent).unwrap_or(unbounded));
@@ -145,10 +145,11 @@ impl SymbolicUnit<'_> {
         let mut joined = Vec::with_capacity(rank);
         for index in 0..rank {
             let lower_bounds = known_shapes.iter().map(|dimensions| dimensions[index].lower.clone()).collect();
-            let lower = self.store.joined(|| format!("lbound({name},{})", index + 1), conditions, lower_bounds, region);
+            let lower =
+                self.store.joined_value(|| format!("lbound({name},{})", index + 1), conditions, lower_bounds, region);
             let extents =
                 known_shapes.iter().map(|dimensions| dimensions[index].extent.clone()).collect::<Option<Vec<_>>>()?;
-            let extent = self.store.joined(|| extent_name(&name, index + 1, rank), conditions, extents, region);
+            let extent = self.store.joined_value(|| extent_name(&name, index + 1, rank), conditions, extents, region);
             let is_open = known_shapes.iter().any(|dimensions| dimensions[index].upper.is_none());
             let bounds = from_extent(lower, extent)?;
             joined.push(if is_open { DimensionBounds { upper: None, ..bounds } } else { bounds });

@@ -133,7 +133,7 @@ impl<'t> StateHistory<'t> {
     }
 
     /// Returns whether some statement has given an array a known shape.
-    pub(crate) fn is_given_shape(&self, key: &ArrayKey) -> bool {
+    pub(crate) fn has_known_shape(&self, key: &ArrayKey) -> bool {
         self.ids.get(key).is_some_and(|id| self.ranks.contains_key(id))
     }
 
@@ -227,8 +227,10 @@ impl<'t> StateHistory<'t> {
     /// Merges the states of the paths that join.
     pub(crate) fn join(&mut self, paths: &[(Condition, SymbolicState)], region: LoopRegionId) -> SymbolicState {
         let [(_, first), rest @ ..] = paths else { return SymbolicState::default() };
-        let values: Vec<KeyId> = rest.iter().flat_map(|(_, state)| first.values.differing(&state.values)).collect();
-        let mut shapes: Vec<KeyId> = rest.iter().flat_map(|(_, state)| first.shapes.differing(&state.shapes)).collect();
+        let values: Vec<KeyId> =
+            rest.iter().flat_map(|(_, state)| first.values.differing_keys(&state.values)).collect();
+        let mut shapes: Vec<KeyId> =
+            rest.iter().flat_map(|(_, state)| first.shapes.differing_keys(&state.shapes)).collect();
         let mut joined = first.clone();
         if values.is_empty() && shapes.is_empty() {
             return joined;
@@ -253,12 +255,12 @@ impl<'t> StateHistory<'t> {
     pub(crate) fn repeat(&mut self, first: &SymbolicState, state: &mut SymbolicState, region: LoopRegionId) {
         let change = Change::Repeated { region, current: state.values.clone(), first: first.values.clone() };
         let version = self.values.changes.push(change);
-        for id in first.values.differing(&state.values) {
+        for id in first.values.differing_keys(&state.values) {
             state.values.set(id, version);
         }
         let change = Change::Repeated { region, current: state.shapes.clone(), first: first.shapes.clone() };
         let version = self.shapes.changes.push(change);
-        for id in first.shapes.differing(&state.shapes) {
+        for id in first.shapes.differing_keys(&state.shapes) {
             let old = first.shapes.get(id);
             if old != ON_ENTRY && old != UNKNOWN_SHAPE && state.shapes.get(id) != UNKNOWN_SHAPE {
                 state.shapes.set(id, version);

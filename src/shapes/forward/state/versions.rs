@@ -16,7 +16,7 @@ define_index_type! {
 pub(super) const ON_ENTRY: Version = Version::from_raw_unchecked(0);
 
 /// The number of versions that are copied when one of them changes.
-const CHUNK: usize = 32;
+const CHUNK_LENGTH: usize = 32;
 
 /// The values of scalars and the shapes of arrays at one point. The default state is that on entry to the unit.
 #[derive(Clone, Default, Debug)]
@@ -27,26 +27,26 @@ pub struct SymbolicState {
 
 /// A version for each variable and component. Copies share the chunks in which they do not differ.
 #[derive(Clone, Default, Debug)]
-pub(super) struct Versions(Rc<Vec<Rc<[Version; CHUNK]>>>);
+pub(super) struct Versions(Rc<Vec<Rc<[Version; CHUNK_LENGTH]>>>);
 
 impl Versions {
     pub(super) fn get(&self, key: KeyId) -> Version {
-        self.0.get(key.index() / CHUNK).map_or(ON_ENTRY, |chunk| chunk[key.index() % CHUNK])
+        self.0.get(key.index() / CHUNK_LENGTH).map_or(ON_ENTRY, |chunk| chunk[key.index() % CHUNK_LENGTH])
     }
 
     pub(super) fn set(&mut self, key: KeyId, version: Version) {
         if self.get(key) == version {
             return;
         }
-        let (chunks, number) = (Rc::make_mut(&mut self.0), key.index() / CHUNK);
+        let (chunks, number) = (Rc::make_mut(&mut self.0), key.index() / CHUNK_LENGTH);
         if chunks.len() <= number {
             chunks.resize(number + 1, Rc::default());
         }
-        Rc::make_mut(&mut chunks[number])[key.index() % CHUNK] = version;
+        Rc::make_mut(&mut chunks[number])[key.index() % CHUNK_LENGTH] = version;
     }
 
     /// Returns the keys that have another version in `other`.
-    pub(super) fn differing(&self, other: &Versions) -> Vec<KeyId> {
+    pub(super) fn differing_keys(&self, other: &Versions) -> Vec<KeyId> {
         let mut keys = Vec::new();
         if Rc::ptr_eq(&self.0, &other.0) {
             return keys;
@@ -56,9 +56,9 @@ impl Versions {
             let (left, right) = (self.0.get(number).unwrap_or(&unchanged), other.0.get(number).unwrap_or(&unchanged));
             if !Rc::ptr_eq(left, right) {
                 keys.extend(
-                    (0..CHUNK)
+                    (0..CHUNK_LENGTH)
                         .filter(|&index| left[index] != right[index])
-                        .map(|index| KeyId::new(number * CHUNK + index)),
+                        .map(|index| KeyId::new(number * CHUNK_LENGTH + index)),
                 );
             }
         }

@@ -2,11 +2,11 @@
 
 use std::rc::Rc;
 
-use camfort_math::symbolic::{Condition, Term, place_term, places_of};
+use camfort_math::symbolic::{Condition, Term, collect_variables, variable_term};
 use camfort_source::limits;
 
-use super::definition::{Deferred, size_of_choice};
-use super::place::{PlaceInfo, PlaceOrigin};
+use super::definition::{DeferredDefinition, size_of_choice};
+use super::place::{VariableInfo, VariableOrigin};
 use super::table::ValueStore;
 use crate::forward::region::LoopRegionId;
 
@@ -16,24 +16,24 @@ const MAX_DEFINITION: usize = 120;
 
 /// The conditions of the paths that join, without their common conjuncts.
 pub struct BranchConditions {
-    ways: Rc<[Condition]>,
+    per_path: Rc<[Condition]>,
     /// Whether values are tracked through the join, rather than becoming unknown.
-    is_followed: bool,
+    is_tracked: bool,
 }
 
 impl BranchConditions {
     /// Creates the branch conditions from the path condition of each incoming path.
     pub fn new<'c>(paths: impl Iterator<Item = &'c Condition> + Clone) -> Self {
-        let branches = without_common(paths);
+        let branches = without_common_conjuncts(paths);
         let is_modelled = !limits::exceeds!(branches.len(), MAX_DEFINITION)
             && !limits::exceeds!(size_of_choice(&branches), MAX_DEFINITION);
-        BranchConditions { ways: branches.into(), is_followed: is_modelled }
+        BranchConditions { per_path: branches.into(), is_tracked: is_modelled }
     }
 }
 
 impl ValueStore {
     /// Builds the merged value at a join. It equals each of `terms` under the corresponding branch condition.
-    pub fn joined(
+    pub fn joined_value(
         &mut self,
         name: impl FnOnce() -> String,
         conditions: &BranchConditions,
@@ -43,24 +43,29 @@ impl ValueStore {
         if terms.iter().all(|term| *term == terms[0]) {
             return terms[0].clone();
         }
-        let variable =
-            self.places.add(PlaceInfo { text: name().into(), region, origin: PlaceOrigin::Joined, definition: None });
-        if conditions.is_followed {
-            self.deferred.insert(variable, Deferred::Join(Rc::clone(&conditions.ways), terms));
+        let variable = self.variables.add(VariableInfo {
+            text: name().into(),
+            region,
+            origin: VariableOrigin::Joined,
+            definition: None,
+        });
+        if conditions.is_tracked {
+            self.deferred_definitions
+                .insert(variable, DeferredDefinition::Join(Rc::clone(&conditions.per_path), terms));
         } else {
             let mut reads = Vec::new();
-            conditions.ways.iter().for_each(|condition| condition.places(&mut reads));
-            terms.iter().for_each(|term| places_of(term, &mut reads));
+            conditions.per_path.iter().for_each(|condition| condition.collect_variables(&mut reads));
+            terms.iter().for_each(|term| collect_variables(term, &mut reads));
             reads.sort_unstable();
             reads.dedup();
-            self.places.give_up(variable, reads);
+            self.variables.mark_opaque(variable, reads);
         }
-        place_term(variable)
+        variable_term(variable)
     }
 }
 
 /// Removes the conjuncts that all conditions share.
-fn without_common<'c>(conditions: impl Iterator<Item = &'c Condition> + Clone) -> Vec<Condition> {
+fn without_common_conjuncts<'c>(conditions: impl Iterator<Item = &'c Condition> + Clone) -> Vec<Condition> {
     let mut iterator = conditions.clone();
     let Some(first) = iterator.next() else { return Vec::new() };
     let other_conditions: Vec<&Condition> = iterator.collect();

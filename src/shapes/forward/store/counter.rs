@@ -1,15 +1,15 @@
 //! The counters of loops: their ranges, and their values in the first and the last iteration.
 
-use camfort_math::symbolic::{Condition, Term, constant, difference, place_term, places_of, product, sum};
+use camfort_math::symbolic::{Condition, Term, collect_variables, constant, difference, product, sum, variable_term};
 
-use super::place::{PlaceInfo, PlaceOrigin};
+use super::place::{VariableInfo, VariableOrigin};
 use super::table::ValueStore;
 use crate::forward::region::{Counter, LoopRegionId};
 
 impl ValueStore {
     /// Adds a counter to a loop. Returns the condition that the counter lies within its bounds, and the value of the
     /// loop variable.
-    pub fn counter(
+    pub fn add_counter(
         &mut self,
         region: LoopRegionId,
         name: String,
@@ -17,25 +17,25 @@ impl ValueStore {
         upper: Term,
         step: Option<i64>,
     ) -> (Condition, Term) {
-        let variable = self.places.add(PlaceInfo {
+        let variable = self.variables.add(VariableInfo {
             text: name.as_str().into(),
             region,
-            origin: PlaceOrigin::Counted,
+            origin: VariableOrigin::Counter,
             definition: None,
         });
-        let number = place_term(variable);
+        let number = variable_term(variable);
         let runs = step.and_then(|step| {
             if step > 0 { Condition::at_most(&lower, &upper) } else { Condition::at_most(&upper, &lower) }
         });
         let direct = |first: Term, last: Option<Term>, value: Term| Counter {
-            place: variable,
+            variable,
             name: name.clone(),
             value,
             first,
             last,
             lower: lower.clone(),
             upper: upper.clone(),
-            runs: runs.clone().unwrap_or(Condition::True),
+            runs_if: runs.clone().unwrap_or(Condition::True),
             is_descending: step == Some(-1),
         };
         let in_order = |parts: [Option<Condition>; 2]| Condition::all(parts.into_iter().flatten());
@@ -60,11 +60,11 @@ impl ValueStore {
             // Whether the loop runs at all depends on the step.
             _ => {
                 let mut reads = Vec::new();
-                [&lower, &upper].into_iter().for_each(|bound| places_of(bound, &mut reads));
-                let origin = PlaceOrigin::Opaque(reads.into());
+                [&lower, &upper].into_iter().for_each(|bound| collect_variables(bound, &mut reads));
+                let origin = VariableOrigin::Opaque(reads.into());
                 let info =
-                    PlaceInfo { text: format!("an iteration for {name}").into(), region, origin, definition: None };
-                let iteration_exists = Condition::Logical(self.places.add(info), true);
+                    VariableInfo { text: format!("an iteration for {name}").into(), region, origin, definition: None };
+                let iteration_exists = Condition::Logical(self.variables.add(info), true);
                 (iteration_exists, direct(lower.clone(), None, number))
             }
         };
@@ -82,17 +82,17 @@ impl ValueStore {
             return Some(constant(distance.div_euclid(step)));
         }
         let parent = self.regions[region].parent.unwrap_or_default();
-        let variable = self.places.add(PlaceInfo {
+        let variable = self.variables.add(VariableInfo {
             text: "the last iteration".into(),
             region: parent,
-            origin: PlaceOrigin::Joined,
+            origin: VariableOrigin::Joined,
             definition: None,
         });
-        let number = place_term(variable);
+        let number = variable_term(variable);
         let (distance, size) = if step > 0 { (distance, step) } else { (distance.checked_mul(-1)?, -step) };
         let covered_distance = product(&number, &constant(size))?;
         let next = covered_distance.clone().checked_add_constant(size)?;
-        self.places.define(
+        self.variables.define(
             variable,
             Condition::all([Condition::at_most(&covered_distance, &distance)?, Condition::less(&distance, &next)?]),
         );

@@ -8,7 +8,7 @@ use camfort_math::symbolic::{Condition, SymbolicVariable, Term};
 use crate::forward::region::ReplacementId;
 
 /// The inputs from which a symbolic variable's definition is built on demand.
-pub(super) enum Deferred {
+pub(super) enum DeferredDefinition {
     /// The definition of another variable, instantiated for some iterations.
     Copy(SymbolicVariable, ReplacementId),
     /// A value that is merged at a join: the condition of each incoming path, and the value on that path.
@@ -17,7 +17,7 @@ pub(super) enum Deferred {
 
 /// Builds the condition that `joined` equals `terms[i]` if `conditions[i]` holds. If no condition holds, `joined` is
 /// unconstrained.
-pub(super) fn chosen(joined: &Term, conditions: &[Condition], terms: &[Term]) -> Condition {
+pub(super) fn choice_condition(joined: &Term, conditions: &[Condition], terms: &[Term]) -> Condition {
     let is_this = |term: &Term| Condition::equal(joined, term).unwrap_or(Condition::True);
     let branches = conditions.iter().zip(terms);
     if is_exclusive(conditions) {
@@ -28,7 +28,7 @@ pub(super) fn chosen(joined: &Term, conditions: &[Condition], terms: &[Term]) ->
     Condition::any(one_of.chain([none_of]))
 }
 
-/// Returns an upper bound on the number of comparisons that [`chosen`] builds from these conditions.
+/// Returns an upper bound on the number of comparisons that [`choice_condition`] builds from these conditions.
 pub(super) fn size_of_choice(conditions: &[Condition]) -> usize {
     let times = if is_exclusive(conditions) { 1 } else { 2 };
     conditions.iter().map(|condition| times * condition.size() + 1).sum()
@@ -49,10 +49,10 @@ fn is_exclusive(conditions: &[Condition]) -> bool {
 }
 
 /// Returns the variables of a condition that are Boolean.
-pub fn truths(condition: &Condition) -> Vec<SymbolicVariable> {
+pub fn boolean_variables(condition: &Condition) -> Vec<SymbolicVariable> {
     match condition {
         Condition::Logical(variable, _) => vec![*variable],
-        Condition::All(parts) | Condition::Any(parts) => parts.iter().flat_map(truths).collect(),
+        Condition::All(parts) | Condition::Any(parts) => parts.iter().flat_map(boolean_variables).collect(),
         Condition::True | Condition::False | Condition::Compare(..) => Vec::new(),
     }
 }

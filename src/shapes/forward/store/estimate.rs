@@ -1,26 +1,26 @@
 //! Approximates terms and conditions using only values on entry, so that a caller can evaluate them. An example is the
 //! largest value of a subscript in a loop.
 
-use camfort_math::symbolic::{Atom, Condition, SymbolicVariable, Term, any_place, substitute};
+use camfort_math::symbolic::{Atom, Condition, SymbolicVariable, Term, any_variable, substitute};
 
-use super::place::PlaceOrigin;
+use super::place::VariableOrigin;
 use super::table::ValueStore;
 use crate::forward::region::LoopRegionId;
 
 /// The maximum number of comparisons in one conjunct of the condition that guards an array access.
-const MAX_GUARD_PART: usize = 4;
+const MAX_GUARD_CONJUNCT_SIZE: usize = 4;
 
 impl ValueStore {
     /// Returns the conjuncts of `condition` that are short and depend only on values on entry.
-    pub fn tests_of_entry(&self, condition: &Condition) -> Condition {
+    pub fn entry_conjuncts(&self, condition: &Condition) -> Condition {
         let is_entry_test = |part: &&Condition| {
-            part.size() <= MAX_GUARD_PART && !part.any_place(&mut |variable| !self.is_entry(variable))
+            part.size() <= MAX_GUARD_CONJUNCT_SIZE && !part.any_variable(&mut |variable| !self.is_entry_value(variable))
         };
         Condition::all(condition.conjuncts().iter().filter(is_entry_test).cloned())
     }
 
-    fn is_entry(&self, variable: SymbolicVariable) -> bool {
-        matches!(self.places.info(variable).origin, PlaceOrigin::Entry(_))
+    fn is_entry_value(&self, variable: SymbolicVariable) -> bool {
+        matches!(self.variables.info(variable).origin, VariableOrigin::Entry(_))
     }
 
     /// Returns the largest value of a term over the iterations of `loops`, which are listed outermost first.
@@ -28,7 +28,7 @@ impl ValueStore {
     /// Returns `None` unless the term is linear in the loops' counters and the result depends only on values on entry.
     pub fn largest_value(&self, loops: &[LoopRegionId], term: &Term) -> Option<Term> {
         let largest = self.largest_in_loops(loops, term)?;
-        let is_unknown = any_place(&largest, &mut |variable| !self.is_entry(variable));
+        let is_unknown = any_variable(&largest, &mut |variable| !self.is_entry_value(variable));
         (!is_unknown).then_some(largest)
     }
 
@@ -37,10 +37,10 @@ impl ValueStore {
     pub fn largest_in_loops(&self, loops: &[LoopRegionId], term: &Term) -> Option<Term> {
         let mut largest = term.clone();
         for counter in loops.iter().rev().flat_map(|&region| self.regions[region].counters.iter().rev()) {
-            let slope = largest.coefficient(&Atom::SymbolicVariable(counter.place));
+            let slope = largest.coefficient(&Atom::SymbolicVariable(counter.variable));
             if slope != 0 {
                 let end = if (slope > 0) == counter.is_descending { &counter.first } else { counter.last.as_ref()? };
-                largest = substitute(&largest, &|variable| (variable == counter.place).then(|| end.clone()))?;
+                largest = substitute(&largest, &|variable| (variable == counter.variable).then(|| end.clone()))?;
             }
         }
         Some(largest)

@@ -18,10 +18,10 @@ pub(crate) type FactOrigin = (StatementId, usize);
 #[derive(Default)]
 pub struct Facts {
     /// The facts, oldest first.
-    pub(super) noted: Vec<Fact>,
-    /// The indices in `noted` of the facts that mention each variable, oldest first.
-    pub(super) by_place: FxHashMap<SymbolicVariable, Vec<usize>>,
-    known: FxHashSet<Implication>,
+    pub(super) facts: Vec<Fact>,
+    /// The indices in `facts` of the facts that mention each variable, oldest first.
+    pub(super) by_variable: FxHashMap<SymbolicVariable, Vec<usize>>,
+    implications: FxHashSet<Implication>,
 }
 
 /// A fact with its symbolic variables.
@@ -29,38 +29,38 @@ pub(super) struct Fact {
     /// The condition that holds.
     pub condition: Condition,
     /// The fact's variables, sorted.
-    pub places: Vec<SymbolicVariable>,
+    pub variables: Vec<SymbolicVariable>,
     origin: FactOrigin,
 }
 
 impl Facts {
     /// Records that `premise` implies `conclusion`.
     pub fn add(&mut self, premise: Condition, conclusion: Condition, origin: FactOrigin) {
-        let is_new = self.known.insert((premise.clone(), conclusion.clone()));
+        let is_new = self.implications.insert((premise.clone(), conclusion.clone()));
         if !is_new || limits::exceeds!(premise.size() + conclusion.size(), MAX_FACT) {
             return;
         }
         let condition = Condition::implies(&premise, conclusion);
         let mut variables = Vec::new();
-        condition.places(&mut variables);
+        condition.collect_variables(&mut variables);
         variables.sort_unstable();
         variables.dedup();
-        variables.iter().for_each(|&variable| self.by_place.entry(variable).or_default().push(self.noted.len()));
-        self.noted.push(Fact { condition, places: variables, origin });
+        variables.iter().for_each(|&variable| self.by_variable.entry(variable).or_default().push(self.facts.len()));
+        self.facts.push(Fact { condition, variables, origin });
     }
 
     /// Returns the origin of a condition, if the condition is a fact.
     pub fn origin(&self, condition: &Condition) -> Option<FactOrigin> {
-        self.noted.iter().find(|fact| fact.condition == *condition).map(|fact| fact.origin)
+        self.facts.iter().find(|fact| fact.condition == *condition).map(|fact| fact.origin)
     }
 
     /// Returns whether this implication has been recorded.
     pub fn contains(&self, premise: &Condition, conclusion: &Condition) -> bool {
-        self.known.contains(&(premise.clone(), conclusion.clone()))
+        self.implications.contains(&(premise.clone(), conclusion.clone()))
     }
 
     /// Records an implication that follows from the definitions alone, so that no query needs it as a premise.
     pub fn add_proved(&mut self, premise: Condition, conclusion: Condition) {
-        self.known.insert((premise, conclusion));
+        self.implications.insert((premise, conclusion));
     }
 }

@@ -5,15 +5,15 @@
 
 use std::rc::Rc;
 
-use camfort_math::symbolic::{Atom, Condition, SymbolicVariable, Term, place_term, places_of, substitute};
+use camfort_math::symbolic::{Atom, Condition, SymbolicVariable, Term, collect_variables, substitute, variable_term};
 use camfort_source::limits;
 use smallvec::SmallVec;
 
-use super::definition::{Deferred, chosen};
-use super::place::PlaceInfo;
+use super::definition::{DeferredDefinition, choice_condition};
+use super::place::VariableInfo;
 use super::table::ValueStore;
 use crate::forward::region::{
-    Iteration, Iterations, LoopRegionId, ReachedThere, Replacement, ReplacementId, is_within,
+    Iteration, IterationPathCondition, Iterations, LoopRegionId, Replacement, ReplacementId, is_within,
 };
 
 /// The maximum number of instances of one obligation.
@@ -33,7 +33,7 @@ pub struct Instance {
     /// The condition that the obligation holds if the statement is reached in these iterations.
     pub condition: Condition,
     /// The path condition of the outer loops that enclose the selected iterations.
-    pub reached: Condition,
+    pub path_condition: Condition,
 }
 
 /// Whether to allow for calls in a loop that may end the program before the last iteration.
@@ -56,7 +56,7 @@ impl ValueStore {
     ) -> Vec<Instance> {
         let mut instances: Vec<Instance> = Vec::new();
         let mut size = 0;
-        for iterations in self.looked_at(chain, path_condition, condition, stops) {
+        for iterations in self.iterations_to_check(chain, path_condition, condition, stops) {
             if limits::reached!(MAX_INSTANCES, instances.len() >= MAX_INSTANCES) {
                 return instances;
             }
@@ -74,21 +74,23 @@ impl ValueStore {
 
     /// Returns the combinations of first and last iterations in which to check an obligation. The list starts with the
     /// combinations in which no counter has its last value unless the obligation mentions that counter.
-    fn looked_at(
+    fn iterations_to_check(
         &self,
         chain: &[LoopRegionId],
         path_condition: &Condition,
         condition: &Condition,
         stops: CalleeStops,
     ) -> Vec<Iterations> {
-        let counting = self.counting(chain, condition);
+        let counting = self.loops_depended_on(chain, condition);
         let splits = || (0..chain.len()).rev();
         // The path condition holds in every iteration of a loop on which it does not depend.
         let changes = |region: LoopRegionId| {
             self.regions[region].first_values.iter().any(|(variable, _)| condition.mentions(*variable))
         };
         let is_relevant = |split: &usize| counting.contains(&chain[*split]) || changes(chain[*split]);
-        let spoken_of = splits().filter(is_relevant).flat_map(|split| self.choices(&chain[split..], &counting, stops));
+        let spoken_of = splits()
+            .filter(is_relevant)
+            .flat_map(|split| self.iteration_combinations(&chain[split..], &counting, stops));
         let mut combinations: Vec<Iterations> = spoken_of.collect();
         if counting.len() == chain.len() {
             return combinations;
@@ -97,7 +99,7 @@ impl ValueStore {
             counting.contains(region) || self.may_differ_at_last(*region, path_condition, condition)
         };
         let with_last: Vec<LoopRegionId> = chain.iter().copied().filter(needs_last_iteration).collect();
-        for iterations in splits().flat_map(|split| self.choices(&chain[split..], &with_last, stops)) {
+        for iterations in splits().flat_map(|split| self.iteration_combinations(&chain[split..], &with_last, stops)) {
             if combinations.len() >= 2 * MAX_INSTANCES {
                 break;
             }
@@ -116,26 +118,26 @@ impl ValueStore {
             path_condition.conjuncts().iter().filter(|part| part.mentions(variable)).map(Condition::size).sum::<usize>()
         };
         let mut is_defined_inside = |variable: SymbolicVariable| {
-            let info = self.places.info(variable);
+            let info = self.variables.info(variable);
             is_within(&self.regions, info.region, region) && self.is_defined(variable)
         };
-        self.regions[region].counters.iter().any(|counter| tests(counter.place) > 2)
-            || condition.any_place(&mut is_defined_inside)
-            || path_condition.any_place(&mut is_defined_inside)
+        self.regions[region].counters.iter().any(|counter| tests(counter.variable) > 2)
+            || condition.any_variable(&mut is_defined_inside)
+            || path_condition.any_variable(&mut is_defined_inside)
     }
 
     /// Returns the loops whose counters a condition depends on, directly or through the bounds of an inner loop.
-    fn counting(&self, chain: &[LoopRegionId], condition: &Condition) -> Vec<LoopRegionId> {
+    fn loops_depended_on(&self, chain: &[LoopRegionId], condition: &Condition) -> Vec<LoopRegionId> {
         let mut variables = Vec::new();
-        condition.places(&mut variables);
+        condition.collect_variables(&mut variables);
         let mut counting = Vec::new();
         for &region in chain.iter().rev() {
             let counters = &self.regions[region].counters;
-            if counters.iter().any(|counter| variables.contains(&counter.place)) {
+            if counters.iter().any(|counter| variables.contains(&counter.variable)) {
                 counting.push(region);
                 for counter in counters {
-                    places_of(&counter.first, &mut variables);
-                    counter.last.iter().for_each(|last| places_of(last, &mut variables));
+                    collect_variables(&counter.first, &mut variables);
+                    counter.last.iter().for_each(|last| collect_variables(last, &mut variables));
                 }
             }
         }
@@ -143,7 +145,12 @@ impl ValueStore {
     }
 
     /// Returns the combinations of iterations to examine. `with_last` lists the loops whose last iteration is included.
-    fn choices(&self, chain: &[LoopRegionId], with_last: &[LoopRegionId], stops: CalleeStops) -> Vec<Iterations> {
+    fn iteration_combinations(
+        &self,
+        chain: &[LoopRegionId],
+        with_last: &[LoopRegionId],
+        stops: CalleeStops,
+    ) -> Vec<Iterations> {
         let mut combinations: Vec<Iterations> = vec![Iterations::new()];
         for &region in chain {
             let loop_region = &self.regions[region];
@@ -157,8 +164,11 @@ impl ValueStore {
                 })
             };
             let ends = (0..1 << count).filter(|&last_mask| is_available(last_mask)).map(|last_mask| {
-                let end = Iteration { region, lasts: last_mask, shift: 0 };
-                Iteration { shift: self.shift(end, chain).filter(|_| comes_to_end).unwrap_or(0), ..end }
+                let end = Iteration { region, last_value_bits: last_mask, shift: 0 };
+                Iteration {
+                    shift: self.shift_to_running_iteration(end, chain).filter(|_| comes_to_end).unwrap_or(0),
+                    ..end
+                }
             });
             let ends: SmallVec<[Iteration; 2]> = ends.collect();
             if let [end] = *ends {
@@ -176,15 +186,15 @@ impl ValueStore {
 
     /// Returns the offset from a loop's first or last iteration to the nearest iteration in which the inner loops run.
     /// Applies only if the inner loops certainly do not run in iteration `end`.
-    fn shift(&self, end: Iteration, chain: &[LoopRegionId]) -> Option<i64> {
+    fn shift_to_running_iteration(&self, end: Iteration, chain: &[LoopRegionId]) -> Option<i64> {
         let [counter] = self.regions[end.region].counters.as_slice() else { return None };
         let shifts = chain.iter().flat_map(|&region| &self.regions[region].counters).filter_map(|inner| {
-            let Condition::Compare(_, margin) = &inner.runs else { return None };
+            let Condition::Compare(_, margin) = &inner.runs_if else { return None };
             let slope =
-                Some(margin.coefficient(&Atom::SymbolicVariable(counter.place))).filter(|slope| slope.abs() == 1)?;
+                Some(margin.coefficient(&Atom::SymbolicVariable(counter.variable))).filter(|slope| slope.abs() == 1)?;
             let value = end.value(&self.regions, 0)?;
             let margin =
-                substitute(margin, &|variable| (variable == counter.place).then(|| value.clone()))?.as_constant()?;
+                substitute(margin, &|variable| (variable == counter.variable).then(|| value.clone()))?.as_constant()?;
             margin.min(0).checked_mul(-slope)
         });
         shifts.max_by_key(|shift| shift.unsigned_abs()).filter(|_| counter.last.is_some())
@@ -193,7 +203,7 @@ impl ValueStore {
     /// Returns whether a procedure that is called in a loop may end the program.
     pub fn may_stop_in(&self, region: LoopRegionId) -> bool {
         let loop_region = &self.regions[region];
-        self.stopping_calls.iter().any(|&call| loop_region.first <= call && call <= loop_region.end)
+        self.stopping_calls.iter().any(|&call| loop_region.first <= call && call <= loop_region.last)
     }
 
     /// Instantiates an obligation for the given iterations. Returns nothing if the instance would constrain only
@@ -204,31 +214,31 @@ impl ValueStore {
         path_condition: &Condition,
         condition: &Condition,
     ) -> Option<Instance> {
-        let replacement = self.replacements.numbers.get(&iterations).copied().unwrap_or_else(|| {
+        let replacement = self.replacements.by_iterations.get(&iterations).copied().unwrap_or_else(|| {
             let new_replacement = self.replacement(&iterations);
-            self.replacements.numbers.insert(iterations.clone(), new_replacement);
+            self.replacements.by_iterations.insert(iterations.clone(), new_replacement);
             new_replacement
         })?;
-        let instance_path = match self.replacements.all[replacement].reached.get(path_condition) {
+        let instance_path = match self.replacements.all[replacement].path_conditions.get(path_condition) {
             Some(cached_path) => Rc::clone(cached_path),
             None => {
-                let new_path = Rc::new(self.reached_there(replacement, &iterations, path_condition)?);
-                self.replacements.all[replacement].reached.insert(path_condition.clone(), Rc::clone(&new_path));
+                let new_path = Rc::new(self.path_condition_in(replacement, &iterations, path_condition)?);
+                self.replacements.all[replacement].path_conditions.insert(path_condition.clone(), Rc::clone(&new_path));
                 new_path
             }
         };
-        if instance_path.unreached == Condition::True {
+        if instance_path.not_reached == Condition::True {
             return None;
         }
-        let required = self.replaced(replacement, condition)?;
-        if instance_path.unknown.iter().any(|&variable| !required.mentions(variable)) {
+        let required = self.replaced_condition(replacement, condition)?;
+        if instance_path.unknown_variables.iter().any(|&variable| !required.mentions(variable)) {
             return None;
         }
-        let condition = Condition::any([instance_path.unreached.clone(), required]);
+        let condition = Condition::any([instance_path.not_reached.clone(), required]);
         (condition != Condition::True).then(|| Instance {
             iterations,
             condition,
-            reached: instance_path.around.clone(),
+            path_condition: instance_path.context.clone(),
         })
     }
 
@@ -238,7 +248,7 @@ impl ValueStore {
             self.replacements.all.push(Replacement { iterations: iterations.clone(), ..Replacement::default() });
         for iteration in iterations {
             for index in 0..self.regions[iteration.region].counters.len() {
-                let variable = self.regions[iteration.region].counters[index].place;
+                let variable = self.regions[iteration.region].counters[index].variable;
                 let value = self.replaced_term(replacement, &iteration.value(&self.regions, index)?)?;
                 self.replacements.all[replacement].terms.insert(variable, value);
             }
@@ -248,49 +258,53 @@ impl ValueStore {
 
     /// Returns the path condition of a statement in the given iterations, assuming that it is reached in at least one
     /// iteration.
-    fn reached_there(
+    fn path_condition_in(
         &mut self,
         replacement: ReplacementId,
         iterations: &[Iteration],
         path_condition: &Condition,
-    ) -> Option<ReachedThere> {
+    ) -> Option<IterationPathCondition> {
         let (mut premises, mut unreached, mut unknown) = (Vec::new(), Vec::new(), Vec::new());
         for part in path_condition.conjuncts() {
-            let instantiated_part = self.replaced(replacement, part)?;
+            let instantiated_part = self.replaced_condition(replacement, part)?;
             // The loop-invariant conditions hold, and each loop runs with its current bounds.
             let mut counters = iterations.iter().flat_map(|iteration| &self.regions[iteration.region].counters);
             if instantiated_part == *part
-                || counters.any(|counter| counter.runs == instantiated_part && part.mentions(counter.place))
+                || counters.any(|counter| counter.runs_if == instantiated_part && part.mentions(counter.variable))
             {
                 premises.push(instantiated_part);
                 continue;
             }
             if matches!(instantiated_part, Condition::Compare(..) | Condition::Logical(..)) {
-                instantiated_part.each_place(|variable| {
+                instantiated_part.for_each_variable(|variable| {
                     unknown.extend((self.is_opaque(variable) && !self.is_defined(variable)).then_some(variable))
                 });
             }
             unreached.push(instantiated_part.not());
         }
-        Some(ReachedThere { around: Condition::all(premises), unreached: Condition::any(unreached), unknown })
+        Some(IterationPathCondition {
+            context: Condition::all(premises),
+            not_reached: Condition::any(unreached),
+            unknown_variables: unknown,
+        })
     }
 
     /// Returns whether a variable has a definition, which may still be deferred.
     fn is_defined(&self, variable: SymbolicVariable) -> bool {
-        self.places.info(variable).definition.is_some() || self.deferred.contains_key(&variable)
+        self.variables.info(variable).definition.is_some() || self.deferred_definitions.contains_key(&variable)
     }
 
-    fn replaced(&mut self, replacement: ReplacementId, condition: &Condition) -> Option<Condition> {
+    fn replaced_condition(&mut self, replacement: ReplacementId, condition: &Condition) -> Option<Condition> {
         if let Some(cached_condition) = self.replacements.all[replacement].conditions.get(condition) {
             return Some(cached_condition.clone());
         }
         let outermost_loop = self.replacements.all[replacement].iterations[0].region;
-        if !condition
-            .any_place(&mut |variable| is_within(&self.regions, self.places.info(variable).region, outermost_loop))
-        {
+        if !condition.any_variable(&mut |variable| {
+            is_within(&self.regions, self.variables.info(variable).region, outermost_loop)
+        }) {
             return Some(condition.clone());
         }
-        condition.each_place(|variable| self.make_copy(replacement, variable));
+        condition.for_each_variable(|variable| self.extend_replacement(replacement, variable));
         let Replacement { terms, conditions, .. } = &mut self.replacements.all[replacement];
         let result = condition.substitute(&|variable| terms.get(&variable).cloned())?;
         conditions.insert(condition.clone(), result.clone());
@@ -299,51 +313,51 @@ impl ValueStore {
 
     fn replaced_term(&mut self, replacement: ReplacementId, term: &Term) -> Option<Term> {
         let mut variables = Vec::new();
-        camfort_math::symbolic::places_of(term, &mut variables);
-        variables.into_iter().for_each(|variable| self.make_copy(replacement, variable));
+        camfort_math::symbolic::collect_variables(term, &mut variables);
+        variables.into_iter().for_each(|variable| self.extend_replacement(replacement, variable));
         let terms = &self.replacements.all[replacement].terms;
         substitute(term, &|variable| terms.get(&variable).cloned())
     }
 
     /// Extends a substitution with a variable that differs between iterations. The variable maps to its value in the
     /// first iteration, if that value is known and applies, and otherwise to a fresh variable.
-    fn make_copy(&mut self, replacement: ReplacementId, variable: SymbolicVariable) {
+    fn extend_replacement(&mut self, replacement: ReplacementId, variable: SymbolicVariable) {
         let Replacement { iterations, terms, .. } = &self.replacements.all[replacement];
-        let (outermost_loop, info) = (iterations[0].region, self.places.info(variable));
+        let (outermost_loop, info) = (iterations[0].region, self.variables.info(variable));
         if !is_within(&self.regions, info.region, outermost_loop) || terms.contains_key(&variable) {
             return;
         }
-        let is_first = iterations.contains(&Iteration { region: info.region, lasts: 0, shift: 0 });
+        let is_first = iterations.contains(&Iteration { region: info.region, last_value_bits: 0, shift: 0 });
         let first = self.regions[info.region]
             .first_values
             .iter()
             .find(|(candidate, _)| is_first && *candidate == variable)
             .cloned();
         let value = first.and_then(|(_, value)| self.replaced_term(replacement, &value)).unwrap_or_else(|| {
-            let info = self.places.info(variable);
+            let info = self.variables.info(variable);
             let region = self.regions[outermost_loop].parent.unwrap_or_default();
-            let copy = self.places.add(PlaceInfo { region, definition: None, ..info.clone() });
+            let copy = self.variables.add(VariableInfo { region, definition: None, ..info.clone() });
             if self.is_defined(variable) {
-                self.deferred.insert(copy, Deferred::Copy(variable, replacement));
+                self.deferred_definitions.insert(copy, DeferredDefinition::Copy(variable, replacement));
             }
-            place_term(copy)
+            variable_term(copy)
         });
         self.replacements.all[replacement].terms.insert(variable, value);
     }
 
     /// Returns the condition that always holds for a variable.
     pub fn definition(&mut self, variable: SymbolicVariable) -> Option<Condition> {
-        match self.deferred.remove(&variable) {
-            Some(Deferred::Copy(original, replacement)) => {
+        match self.deferred_definitions.remove(&variable) {
+            Some(DeferredDefinition::Copy(original, replacement)) => {
                 let definition = self.definition(original)?;
-                let definition = self.replaced(replacement, &definition)?;
-                self.places.define(variable, definition);
+                let definition = self.replaced_condition(replacement, &definition)?;
+                self.variables.define(variable, definition);
             }
-            Some(Deferred::Join(branches, terms)) => {
-                self.places.define(variable, chosen(&place_term(variable), &branches, &terms))
+            Some(DeferredDefinition::Join(branches, terms)) => {
+                self.variables.define(variable, choice_condition(&variable_term(variable), &branches, &terms))
             }
             None => {}
         }
-        self.places.info(variable).definition.clone()
+        self.variables.info(variable).definition.clone()
     }
 }

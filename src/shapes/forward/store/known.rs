@@ -7,45 +7,45 @@ use camfort_source::limits;
 use rustc_hash::{FxBuildHasher, FxHashSet};
 
 use super::facts::Facts;
-use super::place::PlaceOrigin;
+use super::place::VariableOrigin;
 use super::table::ValueStore;
 
 /// The maximum number of facts in one solver query, not counting definitions.
 const MAX_FACTS: usize = 10;
 
 /// The maximum number of comparisons in the definitions of one solver query.
-const MAX_DEFINED: usize = 150;
+const MAX_DEFINITIONS_SIZE: usize = 150;
 
 /// A path condition with at most this many conjuncts is used in full.
-const FEW_PARTS: usize = 6;
+const MAX_UNFILTERED_CONJUNCTS: usize = 6;
 
 /// The maximum number of comparisons in a conjunct that is selected from a longer path condition.
-const MAX_PART: usize = 12;
+const MAX_CONJUNCT_SIZE: usize = 12;
 
 impl ValueStore {
     /// Returns the conjuncts of a path condition that are related to `conditions` by shared variables: directly,
     /// through definitions, or through one other conjunct.
-    pub fn relevant(&mut self, path_condition: &Condition, conditions: &[Condition]) -> Condition {
+    pub fn relevant_conjuncts(&mut self, path_condition: &Condition, conditions: &[Condition]) -> Condition {
         let parts = path_condition.conjuncts();
-        if parts.len() <= FEW_PARTS {
+        if parts.len() <= MAX_UNFILTERED_CONJUNCTS {
             return path_condition.clone();
         }
         let mut visited: FxHashSet<SymbolicVariable> = FxHashSet::with_capacity_and_hasher(56, FxBuildHasher);
         let mut pending: Vec<SymbolicVariable> = Vec::with_capacity(128);
-        conditions.iter().for_each(|condition| condition.places(&mut pending));
+        conditions.iter().for_each(|condition| condition.collect_variables(&mut pending));
         let mut selection = vec![false; parts.len()];
         for _ in 0..2 {
             while let Some(variable) = pending.pop() {
                 if visited.insert(variable)
                     && let Some(definition) = self.definition(variable)
                 {
-                    definition.places(&mut pending);
+                    definition.collect_variables(&mut pending);
                 }
             }
-            for (index, part) in parts.iter().enumerate().filter(|(_, part)| part.size() <= MAX_PART) {
-                if !selection[index] && part.any_place(&mut |variable| visited.contains(&variable)) {
+            for (index, part) in parts.iter().enumerate().filter(|(_, part)| part.size() <= MAX_CONJUNCT_SIZE) {
+                if !selection[index] && part.any_variable(&mut |variable| visited.contains(&variable)) {
                     selection[index] = true;
-                    part.places(&mut pending);
+                    part.collect_variables(&mut pending);
                 }
             }
         }
@@ -56,21 +56,26 @@ impl ValueStore {
 
     /// Extends a condition with the definitions of all variables on which it depends, without a size limit.
     pub fn with_definitions(&mut self, condition: Condition) -> Condition {
-        let definitions = self.known_within(std::slice::from_ref(&condition), None, usize::MAX);
+        let definitions = self.limited_background_for(std::slice::from_ref(&condition), None, usize::MAX);
         Condition::all(definitions.into_iter().chain([condition]))
     }
 
     /// Returns the definitions of the variables in `conditions`, and the most recent `facts` about those variables.
-    pub fn known_of(&mut self, conditions: &[Condition], facts: Option<&Facts>) -> Vec<Condition> {
-        self.known_within(conditions, facts, MAX_DEFINED)
+    pub fn background_for(&mut self, conditions: &[Condition], facts: Option<&Facts>) -> Vec<Condition> {
+        self.limited_background_for(conditions, facts, MAX_DEFINITIONS_SIZE)
     }
 
-    /// Like `known_of`, with at most `most_defined` comparisons in definitions.
-    fn known_within(&mut self, conditions: &[Condition], facts: Option<&Facts>, most_defined: usize) -> Vec<Condition> {
+    /// Like `background_for`, with at most `most_defined` comparisons in definitions.
+    fn limited_background_for(
+        &mut self,
+        conditions: &[Condition],
+        facts: Option<&Facts>,
+        most_defined: usize,
+    ) -> Vec<Condition> {
         let mut premises = Vec::new();
         let mut visited: FxHashSet<SymbolicVariable> = FxHashSet::with_capacity_and_hasher(56, FxBuildHasher);
         let mut pending: Vec<SymbolicVariable> = Vec::with_capacity(128);
-        conditions.iter().for_each(|condition| condition.places(&mut pending));
+        conditions.iter().for_each(|condition| condition.collect_variables(&mut pending));
         let mut used_facts = Vec::new();
         // For each variable that has been met, the facts about it.
         let mut related_facts: Vec<&[usize]> = Vec::new();
@@ -80,13 +85,13 @@ impl ValueStore {
                 if !visited.insert(variable) {
                     continue;
                 }
-                related_facts.extend(facts.and_then(|facts| facts.by_place.get(&variable)).map(Vec::as_slice));
+                related_facts.extend(facts.and_then(|facts| facts.by_variable.get(&variable)).map(Vec::as_slice));
                 if defined < most_defined
                     && let Some(definition) = self.definition(variable)
                     && !limits::exceeds!(defined + definition.size(), most_defined)
                 {
                     defined += definition.size();
-                    definition.places(&mut pending);
+                    definition.collect_variables(&mut pending);
                     premises.push(definition);
                 }
             }
@@ -99,9 +104,9 @@ impl ValueStore {
                 .iter()
                 .filter_map(|indices| indices.iter().copied().rfind(|index| !used_facts.contains(index)));
             let Some(index) = latest.max() else { break };
-            let fact = &facts.noted[index];
+            let fact = &facts.facts[index];
             used_facts.push(index);
-            pending.extend(&fact.places);
+            pending.extend(&fact.variables);
             premises.push(fact.condition.clone());
         }
         premises
@@ -109,14 +114,14 @@ impl ValueStore {
 
     /// Returns all variables on which `conditions` depend, including indirectly through definitions and through the
     /// inputs of unmodelled values.
-    pub fn closure(&mut self, conditions: &[Condition]) -> BTreeSet<SymbolicVariable> {
+    pub fn dependency_closure(&mut self, conditions: &[Condition]) -> BTreeSet<SymbolicVariable> {
         let mut pending = Vec::new();
-        conditions.iter().for_each(|condition| condition.places(&mut pending));
+        conditions.iter().for_each(|condition| condition.collect_variables(&mut pending));
         let mut visited = FxHashSet::default();
         while let Some(variable) = pending.pop() {
             if visited.insert(variable) {
                 if let Some(definition) = self.definition(variable) {
-                    definition.places(&mut pending);
+                    definition.collect_variables(&mut pending);
                 }
                 pending.extend(self.inputs_of(variable));
             }
@@ -125,31 +130,31 @@ impl ValueStore {
     }
 
     /// Returns whether a condition mentions only entry values, loop counters and variables defined from these.
-    pub fn is_of_entry(&mut self, condition: &Condition) -> bool {
+    pub fn depends_only_on_entry(&mut self, condition: &Condition) -> bool {
         let mut variables = Vec::new();
-        condition.places(&mut variables);
-        self.defined_by(variables).into_iter().all(|variable| match self.places.info(variable).origin {
-            PlaceOrigin::Entry(_) | PlaceOrigin::Counted => true,
-            PlaceOrigin::Joined => self.definition(variable).is_some(),
-            PlaceOrigin::Element | PlaceOrigin::Opaque(_) | PlaceOrigin::Data(_) => false,
+        condition.collect_variables(&mut variables);
+        self.definition_closure(variables).into_iter().all(|variable| match self.variables.info(variable).origin {
+            VariableOrigin::Entry(_) | VariableOrigin::Counter => true,
+            VariableOrigin::Joined => self.definition(variable).is_some(),
+            VariableOrigin::Element | VariableOrigin::Opaque(_) | VariableOrigin::Data(_) => false,
         })
     }
 
     /// Returns whether a condition depends only on entry values and on tests of *data*. Data means reals and
     /// characters, which may have any value, and the results of loops that end only on tests of data.
-    pub fn is_of_entry_and_data(&mut self, condition: &Condition) -> bool {
-        self.closure(std::slice::from_ref(condition)).into_iter().all(|variable| {
-            match self.places.info(variable).origin {
-                PlaceOrigin::Entry(_) | PlaceOrigin::Counted | PlaceOrigin::Data(_) => true,
-                PlaceOrigin::Joined => self.definition(variable).is_some(),
-                PlaceOrigin::Opaque(_) => self.regions.iter().any(|region| region.ends_normally == Some(variable)),
-                PlaceOrigin::Element => false,
+    pub fn depends_only_on_entry_and_data(&mut self, condition: &Condition) -> bool {
+        self.dependency_closure(std::slice::from_ref(condition)).into_iter().all(|variable| {
+            match self.variables.info(variable).origin {
+                VariableOrigin::Entry(_) | VariableOrigin::Counter | VariableOrigin::Data(_) => true,
+                VariableOrigin::Joined => self.definition(variable).is_some(),
+                VariableOrigin::Opaque(_) => self.regions.iter().any(|region| region.ends_normally == Some(variable)),
+                VariableOrigin::Element => false,
             }
         })
     }
 
     /// Returns the given variables and all variables that occur in their definitions.
-    pub fn defined_by(&mut self, variables: Vec<SymbolicVariable>) -> BTreeSet<SymbolicVariable> {
+    pub fn definition_closure(&mut self, variables: Vec<SymbolicVariable>) -> BTreeSet<SymbolicVariable> {
         let mut visited = BTreeSet::new();
         let mut pending = variables;
         while let Some(variable) = pending.pop() {
@@ -157,7 +162,7 @@ impl ValueStore {
                 && let Some(definition) = self.definition(variable)
             {
                 // The definition of a joined value equates it with others.
-                definition.places(&mut pending);
+                definition.collect_variables(&mut pending);
             }
         }
         visited

@@ -13,9 +13,9 @@ mod table;
 mod tests;
 
 pub(super) use choice::BranchConditions;
-pub use definition::truths;
+pub use definition::boolean_variables;
 pub(super) use facts::{FactOrigin, Facts, Implication};
 pub(super) use instance::CalleeStops;
 pub use instance::Instance;
-pub use place::{Aspect, EntryValue, EntryVariable, PlaceInfo, PlaceOrigin, Places, unclamped};
+pub use place::{Aspect, EntryValue, EntryVariable, VariableInfo, VariableOrigin, VariableTable, unclamped};
 pub use table::ValueStore;

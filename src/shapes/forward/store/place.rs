@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use camfort_math::symbolic::{Atom, Condition, Operation, SymbolicVariable, Term, place_term};
+use camfort_math::symbolic::{Atom, Condition, Operation, SymbolicVariable, Term, variable_term};
 use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
@@ -10,26 +10,26 @@ use crate::forward::region::LoopRegionId;
 
 /// The description of a symbolic variable. It must be cheap to clone, because each examined iteration gets a copy.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct PlaceInfo {
+pub struct VariableInfo {
     /// The name shown to the user: `n`, `size(a,1)`.
     pub text: Arc<str>,
     /// The loop in which the variable has a different value in each iteration.
     pub region: LoopRegionId,
     /// The source of the variable's value.
-    pub origin: PlaceOrigin,
+    pub origin: VariableOrigin,
     /// A condition that always holds for the variable.
     pub definition: Option<Condition>,
 }
 
 /// The origin of a symbolic variable's value.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum PlaceOrigin {
+pub enum VariableOrigin {
     /// A value on entry to the unit.
     Entry(Arc<EntryValue>),
     /// The value of an array element on entry. It is not exported to callers.
     Element,
     /// A loop counter.
-    Counted,
+    Counter,
     /// A value that is merged at a join or changed by a loop.
     Joined,
     /// An unmodelled value, with the variables that were read to compute it.
@@ -69,7 +69,7 @@ pub enum Aspect {
     /// The extent of the dimension with this zero-based index.
     Extent(usize),
     /// The lower bound of the dimension with this zero-based index.
-    Lower(usize),
+    LowerBound(usize),
     /// Whether an optional argument is present.
     Present,
     /// The number of elements in a dummy array's actual argument, which may exceed the dummy array's declared size.
@@ -78,11 +78,11 @@ pub enum Aspect {
 
 /// The symbolic variables of a unit.
 #[derive(Debug, Default)]
-pub struct Places(Vec<PlaceInfo>);
+pub struct VariableTable(Vec<VariableInfo>);
 
-impl Places {
+impl VariableTable {
     /// Adds a variable.
-    pub fn add(&mut self, info: PlaceInfo) -> SymbolicVariable {
+    pub fn add(&mut self, info: VariableInfo) -> SymbolicVariable {
         self.0.push(info);
         SymbolicVariable((self.0.len() - 1) as u32)
     }
@@ -93,7 +93,7 @@ impl Places {
     }
 
     /// Returns the description of a variable.
-    pub fn info(&self, variable: SymbolicVariable) -> &PlaceInfo {
+    pub fn info(&self, variable: SymbolicVariable) -> &VariableInfo {
         &self.0[variable.0 as usize]
     }
 
@@ -108,13 +108,13 @@ impl Places {
     }
 
     /// Marks a variable as unmodelled (opaque). `reads` lists the variables from which its value is computed.
-    pub fn give_up(&mut self, variable: SymbolicVariable, reads: Vec<SymbolicVariable>) {
-        self.0[variable.0 as usize].origin = PlaceOrigin::Opaque(reads.into());
+    pub fn mark_opaque(&mut self, variable: SymbolicVariable, reads: Vec<SymbolicVariable>) {
+        self.0[variable.0 as usize].origin = VariableOrigin::Opaque(reads.into());
     }
 
     /// Records that the value of an unmodelled variable also depends on `reads`.
     pub fn add_reads(&mut self, variable: SymbolicVariable, reads: impl IntoIterator<Item = SymbolicVariable>) {
-        if let PlaceOrigin::Opaque(inputs) | PlaceOrigin::Data(inputs) = &mut self.0[variable.0 as usize].origin {
+        if let VariableOrigin::Opaque(inputs) | VariableOrigin::Data(inputs) = &mut self.0[variable.0 as usize].origin {
             inputs.extend(reads);
             inputs.sort_unstable();
             inputs.dedup();
@@ -124,13 +124,13 @@ impl Places {
     /// Records that the value of an unmodelled variable depends on a condition.
     pub fn add_dependence(&mut self, variable: SymbolicVariable, condition: &Condition) {
         let mut reads = Vec::new();
-        condition.places(&mut reads);
+        condition.collect_variables(&mut reads);
         self.add_reads(variable, reads);
     }
 
     /// Adds a variable and returns it as a term.
-    pub fn term(&mut self, text: impl Into<Arc<str>>, region: LoopRegionId, origin: PlaceOrigin) -> Term {
-        place_term(self.add(PlaceInfo { text: text.into(), region, origin, definition: None }))
+    pub fn fresh_term(&mut self, text: impl Into<Arc<str>>, region: LoopRegionId, origin: VariableOrigin) -> Term {
+        variable_term(self.add(VariableInfo { text: text.into(), region, origin, definition: None }))
     }
 
     /// Formats a term as Fortran.
@@ -165,8 +165,8 @@ impl Places {
     /// Formats a factor, dividend or divisor, with parentheses where they are needed.
     fn operand_text(&self, term: &Term, is_divisor: bool) -> String {
         let needs_no_parentheses = match term.single_term().filter(|_| term.constant_term() == 0) {
-            Some((Atom::Applied(application), 1)) if application.operation == Operation::Product => !is_divisor,
-            Some((Atom::Applied(application), 1)) => application.operation != Operation::Quotient,
+            Some((Atom::Application(application), 1)) if application.operation == Operation::Product => !is_divisor,
+            Some((Atom::Application(application), 1)) => application.operation != Operation::Quotient,
             Some((_, factor)) => factor == 1,
             None => term.as_constant().is_some_and(|number| number >= 0),
         };
@@ -176,7 +176,7 @@ impl Places {
     fn atom_text(&self, atom: &Atom) -> String {
         let application = match atom {
             Atom::SymbolicVariable(variable) => return self.info(*variable).text.to_string(),
-            Atom::Applied(application) => application,
+            Atom::Application(application) => application,
         };
         let operand_texts = |text: &dyn Fn(&Term) -> String| application.operands.iter().map(text).collect::<Vec<_>>();
         let call = |name: &str| format!("{name}({})", operand_texts(&|operand| self.text(operand)).join(","));
@@ -200,7 +200,7 @@ impl Places {
 
 /// Returns `n` for the extent `max(0,n)`, and any other extent as it is.
 pub fn unclamped(extent: &Term) -> &Term {
-    if let Some((Atom::Applied(application), 1)) = extent.single_term()
+    if let Some((Atom::Application(application), 1)) = extent.single_term()
         && application.operation == Operation::Maximum
         && extent.constant_term() == 0
         && let [zero, size] = application.operands.as_slice()

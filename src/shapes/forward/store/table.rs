@@ -5,23 +5,23 @@ use camfort_semantics::flow::FlowPosition;
 use camfort_source::limits;
 use rustc_hash::FxHashMap;
 
-use super::definition::Deferred;
-use super::place::{PlaceInfo, PlaceOrigin, Places};
+use super::definition::DeferredDefinition;
+use super::place::{VariableInfo, VariableOrigin, VariableTable};
 use crate::forward::region::{LoopRegion, LoopRegionId, LoopRegions, Replacements};
 
 /// The symbolic variables of a unit and their definitions. The store does not refer to the unit's syntax.
 pub struct ValueStore {
     /// The symbolic variables.
-    pub places: Places,
+    pub variables: VariableTable,
     /// The loops.
     pub regions: LoopRegions,
     /// The symbolic variables whose definitions have not been built yet.
-    pub(super) deferred: FxHashMap<SymbolicVariable, Deferred>,
+    pub(super) deferred_definitions: FxHashMap<SymbolicVariable, DeferredDefinition>,
     pub(super) replacements: Replacements,
     /// The sorted positions of calls that may end the program.
     pub(super) stopping_calls: Vec<FlowPosition>,
     inquired_bounds: FxHashMap<(LoopRegionId, Term, Term), Term>,
-    /// The results of [`Self::within`].
+    /// The results of [`Self::within_bounds`].
     ranges: FxHashMap<(Term, Term, Option<Term>), Option<Condition>>,
 }
 
@@ -32,20 +32,30 @@ impl ValueStore {
     /// Creates a store without variables. `stopping_calls` are the positions of calls that may end the program.
     pub fn new(regions: LoopRegions, stopping_calls: Vec<FlowPosition>) -> Self {
         let (variables, deferred, replacements, inquired_bounds, ranges) = Default::default();
-        ValueStore { places: variables, regions, deferred, replacements, stopping_calls, inquired_bounds, ranges }
+        ValueStore {
+            variables,
+            regions,
+            deferred_definitions: deferred,
+            replacements,
+            stopping_calls,
+            inquired_bounds,
+            ranges,
+        }
     }
 
     /// Adds a loop region for a loop within a single statement: FORALL or an implied DO.
-    pub fn local_region(&mut self, parent: LoopRegionId) -> LoopRegionId {
+    pub fn add_local_region(&mut self, parent: LoopRegionId) -> LoopRegionId {
         let (first, end) = (FlowPosition::new(1), FlowPosition::new(0));
-        self.regions.push(LoopRegion { parent: Some(parent), first, end, ..LoopRegion::default() })
+        self.regions.push(LoopRegion { parent: Some(parent), first, last: end, ..LoopRegion::default() })
     }
 
     /// Returns the variables from which the value of an unmodelled variable is computed.
     pub fn inputs_of(&self, variable: SymbolicVariable) -> &[SymbolicVariable] {
-        match &self.places.info(variable).origin {
-            PlaceOrigin::Opaque(reads) | PlaceOrigin::Data(reads) => reads,
-            PlaceOrigin::Entry(_) | PlaceOrigin::Element | PlaceOrigin::Counted | PlaceOrigin::Joined => &[],
+        match &self.variables.info(variable).origin {
+            VariableOrigin::Opaque(reads) | VariableOrigin::Data(reads) => reads,
+            VariableOrigin::Entry(_) | VariableOrigin::Element | VariableOrigin::Counter | VariableOrigin::Joined => {
+                &[]
+            }
         }
     }
 
@@ -71,7 +81,7 @@ impl ValueStore {
         }
         let (term, definition) = make(self);
         if let Some((Atom::SymbolicVariable(variable), 1)) = term.single_term() {
-            self.places.define(*variable, definition);
+            self.variables.define(*variable, definition);
         }
         self.inquired_bounds.insert(key, term.clone());
         term
@@ -79,7 +89,7 @@ impl ValueStore {
 
     /// Returns the condition that a value lies between two bounds. Most subscripts of a unit repeat a few conditions,
     /// and conditions that are built only once are also negated only once and compared by their address.
-    pub fn within(&mut self, value: &Term, lower: &Term, upper: Option<&Term>) -> Option<Condition> {
+    pub fn within_bounds(&mut self, value: &Term, lower: &Term, upper: Option<&Term>) -> Option<Condition> {
         let build = || {
             let to = upper.map_or(Some(Condition::True), |upper| Condition::at_most(value, upper))?;
             Some(Condition::all([Condition::at_most(lower, value)?, to]))
@@ -89,7 +99,7 @@ impl ValueStore {
 
     /// Returns whether a variable has an unmodelled value.
     pub fn is_opaque(&self, variable: SymbolicVariable) -> bool {
-        matches!(self.places.info(variable).origin, PlaceOrigin::Opaque(_) | PlaceOrigin::Data(_))
+        matches!(self.variables.info(variable).origin, VariableOrigin::Opaque(_) | VariableOrigin::Data(_))
     }
 
     /// Replaces a long condition by an equivalent Boolean variable.
@@ -97,14 +107,14 @@ impl ValueStore {
         if !limits::exceeds!(condition.size(), MAX_PARTS) {
             return condition;
         }
-        let info = PlaceInfo { text: "a branch".into(), region, origin: PlaceOrigin::Joined, definition: None };
-        let variable = self.places.add(info);
+        let info = VariableInfo { text: "a branch".into(), region, origin: VariableOrigin::Joined, definition: None };
+        let variable = self.variables.add(info);
         let equivalence = Condition::any([
             Condition::all([Condition::Logical(variable, true), condition.clone()]),
             Condition::all([Condition::Logical(variable, false), condition.not()]),
         ]);
         if equivalence.size() <= 4 * MAX_PARTS {
-            self.places.define(variable, equivalence);
+            self.variables.define(variable, equivalence);
         }
         Condition::Logical(variable, true)
     }

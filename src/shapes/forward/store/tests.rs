@@ -1,22 +1,22 @@
 //! Tests that compare the store's results with exhaustive enumeration of small values.
 
-use camfort_math::symbolic::{Condition, SymbolicVariable, Term, constant, difference, place_term, value_of};
+use camfort_math::symbolic::{Condition, SymbolicVariable, Term, constant, difference, evaluate_term, variable_term};
 use camfort_semantics::flow::FlowPosition;
 
-use super::{BranchConditions, CalleeStops, Facts, PlaceInfo, PlaceOrigin, ValueStore};
+use super::{BranchConditions, CalleeStops, Facts, ValueStore, VariableInfo, VariableOrigin};
 use crate::forward::region::{LoopRegion, LoopRegionId, LoopRegions};
 
 /// Returns a store for a unit in which statements 1 to 5 form a loop, and the id of that loop.
 fn store_with_loop(stopping_calls: &[usize]) -> (ValueStore, LoopRegionId) {
     let (first, end, parent) = (FlowPosition::new(1), FlowPosition::new(5), Some(LoopRegionId::new(0)));
-    let regions = vec![LoopRegion::default(), LoopRegion { parent, first, end, ..LoopRegion::default() }];
+    let regions = vec![LoopRegion::default(), LoopRegion { parent, first, last: end, ..LoopRegion::default() }];
     let stopping_calls = stopping_calls.iter().map(|&position| FlowPosition::new(position)).collect();
     (ValueStore::new(LoopRegions::from_vec(regions), stopping_calls), LoopRegionId::new(1))
 }
 
 fn variable(store: &mut ValueStore, name: &str) -> SymbolicVariable {
-    let (region, origin) = (LoopRegionId::new(0), PlaceOrigin::Element);
-    store.places.add(PlaceInfo { text: name.into(), region, origin, definition: None })
+    let (region, origin) = (LoopRegionId::new(0), VariableOrigin::Element);
+    store.variables.add(VariableInfo { text: name.into(), region, origin, definition: None })
 }
 
 fn at_most(left: &Term, right: &Term) -> Condition {
@@ -34,13 +34,13 @@ fn a_counter_takes_the_values_of_its_loop() {
         (1, 2, -2, &[]),
     ] {
         let (mut store, region) = store_with_loop(&[]);
-        let (range, value) = store.counter(region, "i".into(), constant(lower), constant(upper), Some(step));
-        let value_at = |number: i64| value_of(&value, &|_| number).expect("no overflow");
+        let (range, value) = store.add_counter(region, "i".into(), constant(lower), constant(upper), Some(step));
+        let value_at = |number: i64| evaluate_term(&value, &|_| number).expect("no overflow");
         let values: Vec<i64> =
-            (-20..=20).filter(|&number| range.holds(&|_| number).expect("no overflow")).map(value_at).collect();
+            (-20..=20).filter(|&number| range.evaluate(&|_| number).expect("no overflow")).map(value_at).collect();
         assert_eq!(values, expected, "do i = {lower}, {upper}, {step}");
         let counter = &store.regions[region].counters[0];
-        assert_eq!(counter.runs == Condition::True, !expected.is_empty());
+        assert_eq!(counter.runs_if == Condition::True, !expected.is_empty());
         if !expected.is_empty() {
             let ends = [&counter.first, counter.last.as_ref().expect("a last value")]
                 .map(|end| value_at(end.as_constant().expect("a constant")));
@@ -52,13 +52,13 @@ fn a_counter_takes_the_values_of_its_loop() {
 /// Returns the `n` from 2 to 9 for which all instances of `2 <= i + offset <= 6` hold in `do i = 2, n`.
 fn sizes_that_pass(offset: i64, stopping_calls: &[usize], stops: CalleeStops) -> Vec<i64> {
     let (mut store, region) = store_with_loop(stopping_calls);
-    let size = place_term(variable(&mut store, "n"));
-    let (range, value) = store.counter(region, "i".into(), constant(2), size, Some(1));
+    let size = variable_term(variable(&mut store, "n"));
+    let (range, value) = store.add_counter(region, "i".into(), constant(2), size, Some(1));
     let subscript = value.checked_add_constant(offset).expect("no overflow");
     let in_bounds = Condition::all([at_most(&constant(2), &subscript), at_most(&subscript, &constant(6))]);
     let instances = store.instances(&[region], &range, &in_bounds, stops);
     (2..=9)
-        .filter(|&size| instances.iter().all(|instance| instance.condition.holds(&|_| size).expect("no overflow")))
+        .filter(|&size| instances.iter().all(|instance| instance.condition.evaluate(&|_| size).expect("no overflow")))
         .collect()
 }
 
@@ -82,14 +82,16 @@ fn a_joined_value_is_that_of_a_path_whose_condition_holds() {
     for limit in [-1, 0, 1] {
         let (mut store, _) = store_with_loop(&[]);
         let selector = variable(&mut store, "x");
-        let paths = [at_most(&place_term(selector), &constant(limit)), at_most(&constant(1), &place_term(selector))];
+        let paths =
+            [at_most(&variable_term(selector), &constant(limit)), at_most(&constant(1), &variable_term(selector))];
         let conditions = BranchConditions::new(paths.iter());
-        let joined = store.joined(|| "y".to_owned(), &conditions, vec![constant(7), constant(8)], LoopRegionId::new(0));
+        let joined =
+            store.joined_value(|| "y".to_owned(), &conditions, vec![constant(7), constant(8)], LoopRegionId::new(0));
         let definitions = store.with_definitions(at_most(&constant(0), &joined));
         for x in -2..=2 {
             let is_possible = |&y: &i64| {
                 definitions
-                    .holds(&|queried_variable| if queried_variable == selector { x } else { y })
+                    .evaluate(&|queried_variable| if queried_variable == selector { x } else { y })
                     .expect("no overflow")
             };
             let expected: &[i64] = match (x <= limit, 1 <= x) {
@@ -106,21 +108,21 @@ fn a_joined_value_is_that_of_a_path_whose_condition_holds() {
 #[test]
 fn a_query_gets_the_facts_that_are_connected_to_its_variables() {
     let (mut store, _) = store_with_loop(&[]);
-    let [a, b, c, d, e] = ["a", "b", "c", "d", "e"].map(|name| place_term(variable(&mut store, name)));
+    let [a, b, c, d, e] = ["a", "b", "c", "d", "e"].map(|name| variable_term(variable(&mut store, name)));
     let mut facts = Facts::default();
     for (left, right) in [(&b, &c), (&d, &e), (&a, &b)] {
         facts.add(Condition::True, at_most(left, right), super::FactOrigin::default());
     }
     let query = [at_most(&a, &constant(0))];
-    assert_eq!(store.known_of(&query, Some(&facts)), [at_most(&a, &b), at_most(&b, &c)]);
-    assert_eq!(store.known_of(&query, None), []);
+    assert_eq!(store.background_for(&query, Some(&facts)), [at_most(&a, &b), at_most(&b, &c)]);
+    assert_eq!(store.background_for(&query, None), []);
 }
 
 #[test]
 fn the_largest_value_is_at_the_end_that_the_slope_selects() {
     for (lower, upper, step) in [(2, 9, 1), (9, 2, -1)] {
         let (mut store, region) = store_with_loop(&[]);
-        let (_, value) = store.counter(region, "i".into(), constant(lower), constant(upper), Some(step));
+        let (_, value) = store.add_counter(region, "i".into(), constant(lower), constant(upper), Some(step));
         assert_eq!(store.largest_in_loops(&[region], &value), Some(constant(9)));
         let decreasing_term = difference(&constant(10), &value).expect("no overflow");
         assert_eq!(store.largest_in_loops(&[region], &decreasing_term), Some(constant(8)));

@@ -80,7 +80,7 @@ impl Circuit {
     }
 
     /// Returns, for each node of the circuit, whether any of `gates` depends on that node.
-    fn cone(&self, gates: &[Gate]) -> Vec<bool> {
+    fn dependency_cone(&self, gates: &[Gate]) -> Vec<bool> {
         let mut is_needed = vec![false; self.nodes.len()];
         gates.iter().for_each(|gate| is_needed[gate.node()] = true);
         for (index, node) in self.nodes.iter().enumerate().rev() {
@@ -121,7 +121,7 @@ impl<'c> CircuitSearch<'c> {
     /// Creates a search in which all inputs of the circuit are false. Only the gates in `observed` may later be passed
     /// to `require` or `holds`.
     pub(super) fn new(circuit: &'c Circuit, observed: &[Gate]) -> Self {
-        let is_needed = circuit.cone(observed);
+        let is_needed = circuit.dependency_cone(observed);
         let conjunctions = circuit.nodes.iter().enumerate().filter_map(|(index, node)| match *node {
             CircuitNode::And(left, right) if is_needed[index] => Some((index, left, right)),
             _ => None,
@@ -188,7 +188,7 @@ impl<'c> CircuitSearch<'c> {
 
     /// Returns a subset of the inputs that keeps the gates true, and from which no single input can be removed.
     pub(super) fn minimal_inputs(&mut self, inputs: &[Gate], gates: &[Gate]) -> Vec<Gate> {
-        let is_relevant = self.circuit.cone(gates);
+        let is_relevant = self.circuit.dependency_cone(gates);
         let mut required_inputs: Vec<Gate> = inputs.iter().copied().filter(|input| is_relevant[input.node()]).collect();
         for index in (0..required_inputs.len()).rev() {
             let input = required_inputs.remove(index);

@@ -27,27 +27,34 @@ pub struct NamedCombinations<'m> {
     /// The inputs that the configuration sets.
     inputs: Vec<Gate>,
     /// The lines that the configuration compiles.
-    active: Vec<&'m GuardedLines>,
+    active_lines: Vec<&'m GuardedLines>,
     /// The inputs that each branch needs, by the condition of the branch.
-    needed: FxHashMap<Gate, Vec<Gate>>,
+    inputs_by_branch: FxHashMap<Gate, Vec<Gate>>,
 }
 
 impl BranchModel {
     /// Prepares the search for the causes of the findings in a configuration.
     pub fn named_combinations(&self, configuration: &Configuration) -> NamedCombinations<'_> {
-        let (mut search, constraints) = self.search(&self.goals(BranchScope::Declarations));
+        let (mut search, constraints) = self.start_search(&self.goals(BranchScope::Declarations));
         let overrides: FxHashSet<&MacroOverride> = configuration.overrides.iter().collect();
         let inputs = self.inputs.iter().filter(|(_, macro_override)| overrides.contains(macro_override));
         let inputs: Vec<Gate> = inputs.map(|(gate, _)| *gate).collect();
         search.restart(&inputs);
         let active = self.runs.iter().filter(|run| search.holds(run.is_active)).collect();
-        NamedCombinations { model: self, search, constraints, inputs, active, needed: FxHashMap::default() }
+        NamedCombinations {
+            model: self,
+            search,
+            constraints,
+            inputs,
+            active_lines: active,
+            inputs_by_branch: FxHashMap::default(),
+        }
     }
 
     /// Returns the number of lines between a run of lines and a place, or the maximum if they are in different files.
     fn distance(&self, run: &GuardedLines, &(path, line): &(&Path, u32)) -> u32 {
         let distance = run.lines.start().saturating_sub(line).max(line.saturating_sub(*run.lines.end()));
-        if self.paths[run.text] == path { distance } else { u32::MAX }
+        if self.paths[run.text_index] == path { distance } else { u32::MAX }
     }
 }
 
@@ -56,11 +63,12 @@ impl NamedCombinations<'_> {
     ///
     /// `locations` lists the files and lines that the finding refers to. The first entry is the finding's own location,
     /// which every combination activates.
-    pub fn near(&mut self, locations: &[(&Path, u32)]) -> impl Iterator<Item = Configuration> {
+    pub fn candidates_near(&mut self, locations: &[(&Path, u32)]) -> impl Iterator<Item = Configuration> {
         let contains = |run: &GuardedLines, location: &(&Path, u32)| {
-            run.lines.contains(&location.1) && self.model.paths[run.text] == location.0
+            run.lines.contains(&location.1) && self.model.paths[run.text_index] == location.0
         };
-        let finding_run = locations.first().and_then(|location| self.active.iter().find(|run| contains(run, location)));
+        let finding_run =
+            locations.first().and_then(|location| self.active_lines.iter().find(|run| contains(run, location)));
         let finding_branch = finding_run.map_or(Gate::TRUE, |run| run.is_active);
         // The branches that remain to be tried, the nearest last. Most findings need only their own branch.
         let (mut branches, mut has_others) = (vec![finding_branch], false);
@@ -90,7 +98,7 @@ impl NamedCombinations<'_> {
 
     /// Returns the conditions of the active branches, the nearest to any of the places last.
     fn branches_by_distance(&self, locations: &[(&Path, u32)]) -> Vec<Gate> {
-        let mut runs = self.active.clone();
+        let mut runs = self.active_lines.clone();
         runs.sort_by_cached_key(|run| {
             (locations.iter().map(|location| self.model.distance(run, location)).min(), run.scope)
         });
@@ -100,7 +108,7 @@ impl NamedCombinations<'_> {
     /// Returns the overrides that a branch needs, if it needs any and they also make the gate `finding_branch` true.
     fn combination(&mut self, branch: Gate, finding_branch: Gate) -> Option<Configuration> {
         let minimal = || self.search.minimal_inputs(&self.inputs, &[&self.constraints[..], &[branch]].concat());
-        let required_inputs = self.needed.entry(branch).or_insert_with(minimal);
+        let required_inputs = self.inputs_by_branch.entry(branch).or_insert_with(minimal);
         self.search.restart(required_inputs);
         (!required_inputs.is_empty() && self.search.holds(finding_branch))
             .then(|| self.model.configuration(&self.search))

@@ -12,7 +12,7 @@ use super::outline::{MacroDirective, OutlineItem};
 use super::unit::UnitOutline;
 use crate::configuration::{MacroOverride, MacroSetting};
 use crate::limits;
-use crate::preprocess::expression::{evaluate, integer};
+use crate::preprocess::expression::{evaluate, parse_integer};
 use crate::preprocess::macros::{Macro, MacroTable};
 
 /// Maximum number of values that are tried for one macro, and of definitions that are tracked for it.
@@ -24,7 +24,7 @@ const MAX_COMBINATIONS: usize = 512;
 /// The names of some macros, each with one of its possible values.
 type MacroChoices = Vec<(Vec<u8>, MacroValue)>;
 /// Macros that no Fortran build can set.
-const RESERVED: [&[u8]; 3] = [b"__cplusplus", b"__FILE__", b"__LINE__"];
+const RESERVED_MACROS: [&[u8]; 3] = [b"__cplusplus", b"__FILE__", b"__LINE__"];
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 enum MacroValue {
@@ -55,9 +55,9 @@ pub(super) struct MacroStates<'u> {
     /// The macros that integer conditions such as `#if ORDER == 4` may read, each with the values that are worth
     /// trying.
     candidates: FxHashMap<&'u [u8], Vec<MacroSetting>>,
-    options: FxHashMap<&'u [u8], Vec<(PathBuf, u32)>>,
+    option_lines: FxHashMap<&'u [u8], Vec<(PathBuf, u32)>>,
     /// The macros that are never overridden.
-    fixed: FxHashSet<&'u [u8]>,
+    fixed_macros: FxHashSet<&'u [u8]>,
     states: FxHashMap<Vec<u8>, SymbolicMacro>,
 }
 
@@ -83,8 +83,8 @@ impl<'u> MacroStates<'u> {
             inputs: Vec::new(),
             predefined: defines.iter().map(|&(name, value)| (name, text(value))).collect(),
             candidates: candidate_settings(unit, defines),
-            options,
-            fixed: guards.chain(RESERVED).collect(),
+            option_lines: options,
+            fixed_macros: guards.chain(RESERVED_MACROS).collect(),
             states: FxHashMap::default(),
         }
     }
@@ -168,9 +168,9 @@ impl<'u> MacroStates<'u> {
     /// file.
     fn initial_state(&mut self, name: &[u8]) -> SymbolicMacro {
         let predefined = self.predefined.get(name).cloned();
-        let (candidates, options) = (self.candidates.get(name), self.options.get(name));
+        let (candidates, options) = (self.candidates.get(name), self.option_lines.get(name));
         let mut settings = Vec::new();
-        if !self.fixed.contains(name) {
+        if !self.fixed_macros.contains(name) {
             settings.extend(candidates.map_or(&[MacroSetting::Example(1)][..], Vec::as_slice));
             settings.extend((predefined.is_some() || options.is_some()).then_some(MacroSetting::Undefined));
         }
@@ -241,7 +241,7 @@ fn candidate_settings<'u>(
     let mut pending: Vec<&[u8]> = Vec::new();
     let mut visit = |text: &'u [u8]| {
         let is_equality = text.windows(2).any(|pair| matches!(pair, b"==" | b"!="));
-        let literals: Vec<i64> = words(text).filter_map(|word| integer(word).ok()).take(MAX_VALUES).collect();
+        let literals: Vec<i64> = words(text).filter_map(|word| parse_integer(word).ok()).take(MAX_VALUES).collect();
         for name in words(text).filter(|word| !word[0].is_ascii_digit()) {
             let setting = if is_equality { MacroSetting::Exact } else { MacroSetting::Example };
             numbers.entry(name).or_default().extend(literals.iter().copied().map(setting));

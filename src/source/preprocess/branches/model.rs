@@ -30,7 +30,7 @@ pub enum BranchScope {
 #[derive(Debug)]
 pub(super) struct GuardedLines {
     /// The file that contains the lines, as an index into [`BranchModel::paths`].
-    pub text: usize,
+    pub text_index: usize,
     pub lines: RangeInclusive<u32>,
     pub code_lines: usize,
     pub is_active: Gate,
@@ -52,9 +52,9 @@ pub struct BranchModel {
 /// A conditional whose `#endif` has not been reached.
 struct OpenConditional {
     /// The condition under which the lines around the conditional are compiled.
-    outside: Gate,
+    enclosing_condition: Gate,
     /// The condition under which the conditional is reached and none of its branches so far is taken.
-    remaining: Gate,
+    remaining_condition: Gate,
 }
 
 impl BranchModel {
@@ -82,7 +82,8 @@ impl BranchModel {
             let outline = &unit.texts[text].1;
             match &outline.items[index] {
                 OutlineItem::If(condition) => {
-                    let mut conditional = OpenConditional { outside: is_active, remaining: is_active };
+                    let mut conditional =
+                        OpenConditional { enclosing_condition: is_active, remaining_condition: is_active };
                     is_active = conditional.next_branch(Some(condition), &mut macros);
                     open.push(conditional);
                 }
@@ -90,7 +91,7 @@ impl BranchModel {
                     is_active =
                         open.last_mut().map_or(is_active, |open| open.next_branch(condition.as_ref(), &mut macros));
                 }
-                OutlineItem::Endif => is_active = open.pop().map_or(is_active, |closed| closed.outside),
+                OutlineItem::Endif => is_active = open.pop().map_or(is_active, |closed| closed.enclosing_condition),
                 OutlineItem::Include(_) => {}
                 OutlineItem::Error => errors.push(is_active),
                 OutlineItem::Macro(directive) => {
@@ -98,13 +99,19 @@ impl BranchModel {
                     let is_conditional = is_active != Gate::TRUE && is_active != Gate::FALSE;
                     if is_conditional && !directive.value().is_empty() && used_names.contains(&directive.name[..]) {
                         let (lines, scope) = (directive.line..=directive.line, BranchScope::Declarations);
-                        runs.push(GuardedLines { text, lines, code_lines: 1, is_active, scope });
+                        runs.push(GuardedLines { text_index: text, lines, code_lines: 1, is_active, scope });
                     }
                 }
                 OutlineItem::Text { lines, code_lines } => {
                     let is_code = text == 0 || outline.has_procedures;
                     let scope = if is_code { BranchScope::Code } else { BranchScope::Declarations };
-                    runs.push(GuardedLines { text, lines: lines.clone(), code_lines: *code_lines, is_active, scope });
+                    runs.push(GuardedLines {
+                        text_index: text,
+                        lines: lines.clone(),
+                        code_lines: *code_lines,
+                        is_active,
+                        scope,
+                    });
                 }
             }
         }
@@ -118,8 +125,8 @@ impl OpenConditional {
     /// `#else`.
     fn next_branch(&mut self, condition: Option<&BranchCondition>, macros: &mut MacroStates<'_>) -> Gate {
         let is_true = condition.map_or(Gate::TRUE, |condition| macros.condition(condition));
-        let is_active = macros.circuit.and(self.remaining, is_true);
-        self.remaining = macros.circuit.and(self.remaining, !is_true);
+        let is_active = macros.circuit.and(self.remaining_condition, is_true);
+        self.remaining_condition = macros.circuit.and(self.remaining_condition, !is_true);
         is_active
     }
 }

@@ -13,7 +13,7 @@ use crate::prescanned::SourceForm;
 use crate::span::line_end;
 
 /// The keywords that, at the start of a line, show that an included file holds more than declarations.
-const PROCEDURE_WORDS: [&[u8]; 6] = [b"call", b"do", b"function", b"module", b"program", b"subroutine"];
+const PROCEDURE_KEYWORDS: [&[u8]; 6] = [b"call", b"do", b"function", b"module", b"program", b"subroutine"];
 
 /// The kind of a source line, as far as it matters for choosing preprocessor configurations.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -156,7 +156,7 @@ impl TextOutline {
         self.add_text(number, 1);
         let (word, rest) = split_word(line);
         self.has_procedures =
-            self.has_procedures || PROCEDURE_WORDS.iter().any(|keyword| keyword.eq_ignore_ascii_case(word));
+            self.has_procedures || PROCEDURE_KEYWORDS.iter().any(|keyword| keyword.eq_ignore_ascii_case(word));
         if word.eq_ignore_ascii_case(b"include") && matches!(rest.trim_ascii_start(), [b'\'' | b'"', ..]) {
             self.items.push(OutlineItem::Include(rest.to_vec()));
         }

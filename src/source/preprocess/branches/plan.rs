@@ -16,9 +16,9 @@ impl BranchModel {
     /// Returns at most `max_configurations` preprocessor configurations to analyse in addition to the primary
     /// configuration. Each configuration activates as many lines as possible that are inactive in the primary
     /// configuration and in the earlier results. No configuration reaches an `#error` that can be avoided.
-    pub fn further_configurations(&self, scope: BranchScope, max_configurations: usize) -> Vec<Configuration> {
+    pub fn additional_configurations(&self, scope: BranchScope, max_configurations: usize) -> Vec<Configuration> {
         let mut unseen = self.goals(scope);
-        let (mut search, constraints) = self.search(&unseen);
+        let (mut search, constraints) = self.start_search(&unseen);
         unseen.retain(|&goal| !search.holds(goal));
         let mut configurations = Vec::new();
         while !unseen.is_empty() && !limits::reached!(max_configurations, configurations.len() == max_configurations) {
@@ -44,7 +44,7 @@ impl BranchModel {
     }
 
     /// Returns the macros on which the code or the declarations of the file may depend.
-    pub fn switches(&self) -> FxHashSet<String> {
+    pub fn controlling_macros(&self) -> FxHashSet<String> {
         let search = CircuitSearch::new(&self.circuit, &self.goals(BranchScope::Declarations));
         self.inputs
             .iter()
@@ -67,7 +67,7 @@ impl BranchModel {
 
     /// Returns a circuit search that starts with no macro overridden, and the gates that must stay true to avoid
     /// `#error` lines. An `#error` that cannot be avoided has no gate.
-    pub(super) fn search(&self, goals: &[Gate]) -> (CircuitSearch<'_>, Vec<Gate>) {
+    pub(super) fn start_search(&self, goals: &[Gate]) -> (CircuitSearch<'_>, Vec<Gate>) {
         let mut search = CircuitSearch::new(&self.circuit, &[goals, &self.errors].concat());
         let (mut constraints, violated): (Vec<Gate>, Vec<Gate>) =
             self.errors.iter().map(|&error| !error).partition(|&constraint| search.holds(constraint));

@@ -8,7 +8,7 @@ use rustc_hash::FxHashMap;
 use super::outline::{OutlineItem, TextOutline};
 use crate::limits;
 use crate::preprocess::expand::unquoted_name;
-use crate::preprocess::includes::{KnownTexts, find_included};
+use crate::preprocess::includes::{IncludeCache, find_included};
 use crate::prescan::PrescanOptions;
 use crate::prescanned::SourceForm;
 
@@ -47,9 +47,9 @@ impl UnitOutline {
             unit: UnitOutline { texts, steps: Vec::new() },
             form,
             options,
-            known_texts: KnownTexts::default(),
+            include_cache: IncludeCache::default(),
             file_macros: defines.map(|(name, value)| (name.into(), value.into())).collect(),
-            open: Vec::new(),
+            open_files: Vec::new(),
         };
         reader.read(0);
         reader.unit
@@ -68,16 +68,16 @@ struct OutlineReader<'o> {
     unit: UnitOutline,
     form: SourceForm,
     options: &'o PrescanOptions,
-    known_texts: KnownTexts,
+    include_cache: IncludeCache,
     /// The latest definition of each macro that may name a file in `#include MACRO`.
     file_macros: FxHashMap<Vec<u8>, Vec<u8>>,
     /// The indices of the files that are being read, outermost first.
-    open: Vec<usize>,
+    open_files: Vec<usize>,
 }
 
 impl OutlineReader<'_> {
     fn read(&mut self, text: usize) {
-        self.open.push(text);
+        self.open_files.push(text);
         let outline = Rc::clone(&self.unit.texts[text].1);
         for (index, item) in outline.items.iter().enumerate() {
             self.unit.steps.push(UnitStep::Item(text, index));
@@ -87,9 +87,9 @@ impl OutlineReader<'_> {
                 self.file_macros.insert(directive.name.clone(), directive.value().to_vec());
             }
             if let OutlineItem::Include(operand) = item
-                && let Some(included) = self.find(text, operand)
-                && !self.open.contains(&included)
-                && !limits::exceeds!(self.open.len(), MAX_DEPTH)
+                && let Some(included) = self.find_included(text, operand)
+                && !self.open_files.contains(&included)
+                && !limits::exceeds!(self.open_files.len(), MAX_DEPTH)
                 && !limits::exceeds!(self.unit.steps.len(), MAX_STEPS)
             {
                 self.unit.steps.push(UnitStep::Enter);
@@ -97,15 +97,15 @@ impl OutlineReader<'_> {
                 self.unit.steps.push(UnitStep::Leave);
             }
         }
-        self.open.pop();
+        self.open_files.pop();
     }
 
     /// Returns the index of the file that an include line refers to.
-    fn find(&mut self, including: usize, operand: &[u8]) -> Option<usize> {
+    fn find_included(&mut self, including: usize, operand: &[u8]) -> Option<usize> {
         let name = unquoted_name(self.file_macros.get(operand).map_or(operand, Vec::as_slice))?;
         let (name, texts) = (String::from_utf8_lossy(name), &mut self.unit.texts);
         let included_text =
-            find_included(&texts[including].0, name.trim(), self.options, &mut self.known_texts).ok()?;
+            find_included(&texts[including].0, name.trim(), self.options, &mut self.include_cache).ok()?;
         texts.iter().position(|(path, _)| *path == included_text.path).or_else(|| {
             texts.push((included_text.path, Rc::new(TextOutline::new(&included_text.bytes, self.form))));
             Some(texts.len() - 1)

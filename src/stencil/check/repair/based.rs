@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use super::bounds::moved_bound;
-use super::change::{CoordinateEdit, NewSubscript, Slip, distances, slip_of};
+use super::bounds::shifted_bound;
+use super::change::{CoordinateEdit, Mistake, NewSubscript, mistake_for_shift, shift_amounts};
 use super::world::CheckedStatement;
 use crate::computations::{BasedIndex, WrittenSubscript};
 
 /// Generates the changes of a reference that give one subscript another constant or another base of the statement, or
 /// that swap the constants of two subscripts.
-pub(super) fn subscripts(
+pub(super) fn based_subscript_changes(
     checked: &CheckedStatement<'_>,
     written_subscripts: &[WrittenSubscript],
     texts: &[String],
@@ -23,10 +23,10 @@ pub(super) fn subscripts(
         let (mut texts, mut indices) = (texts.to_vec(), Vec::new());
         for &(dimension, base, offset) in edits {
             let (index, shift) = (base.with_offset(offset)?, offset.checked_sub(base.offset)?);
-            texts[dimension] = index.text().unwrap_or_else(|| moved_bound(&texts[dimension], shift));
+            texts[dimension] = index.text().unwrap_or_else(|| shifted_bound(&texts[dimension], shift));
             indices.push((dimension, index));
         }
-        Some(NewSubscript { slip: mistake, edit: CoordinateEdit::Rebase(indices), texts })
+        Some(NewSubscript { mistake, edit: CoordinateEdit::Rebase(indices), texts })
     };
     let based = written_subscripts
         .iter()
@@ -36,15 +36,17 @@ pub(super) fn subscripts(
     for (dimension, index) in based.clone() {
         let offset = index.offset;
         if index.name.is_some() {
-            candidates.extend(change(Slip::Sign, &[(dimension, index, offset.saturating_neg())]));
-            candidates.extend(bases.iter().filter_map(|base| change(Slip::Variable, &[(dimension, base, offset)])));
+            candidates.extend(change(Mistake::Sign, &[(dimension, index, offset.saturating_neg())]));
+            candidates.extend(bases.iter().filter_map(|base| change(Mistake::Variable, &[(dimension, base, offset)])));
         }
         candidates.extend(
-            distances().filter_map(|shift| change(slip_of(shift), &[(dimension, index, offset.checked_add(shift)?)])),
+            shift_amounts().filter_map(|shift| {
+                change(mistake_for_shift(shift), &[(dimension, index, offset.checked_add(shift)?)])
+            }),
         );
         for (before, earlier_index) in based.clone().take_while(|&(before, _)| before < dimension) {
             candidates.extend(change(
-                Slip::Swap,
+                Mistake::Swap,
                 &[(dimension, index, earlier_index.offset), (before, earlier_index, offset)],
             ));
         }

@@ -19,7 +19,7 @@ pub(super) fn split_number(text: &str) -> (&str, i64) {
 }
 
 /// Adds `shift` to the text of an integer expression, merging it with a trailing constant: `n+1` plus 1 gives `n+2`.
-pub(super) fn moved_bound(text: &str, shift: i64) -> String {
+pub(super) fn shifted_bound(text: &str, shift: i64) -> String {
     let (head, number) = split_number(text);
     match number.checked_add(shift) {
         None => format!("{text}{shift:+}"),
@@ -55,7 +55,7 @@ impl<'t> SectionText<'t> {
     }
 
     /// Returns how much longer this section is than `other`, or `None` if their bounds cannot be compared as text.
-    fn excess(&self, other: &SectionText<'_>) -> Option<i64> {
+    fn length_difference(&self, other: &SectionText<'_>) -> Option<i64> {
         let distance = |left: &str, right: &str| {
             let ((head, number), (right_head, right_number)) = (split_number(left), split_number(right));
             let are_comparable = head.eq_ignore_ascii_case(right_head) && left.is_empty() == right.is_empty();
@@ -68,13 +68,13 @@ impl<'t> SectionText<'t> {
     /// Returns the possible texts of this section after its lower bound is increased by `shift`. The upper bound is
     /// increased too, unless changing only the lower bound gives the section the same length as the sections in
     /// `other_sections`.
-    pub(super) fn moved(&self, shift: i64, other_sections: &[String]) -> Vec<String> {
+    pub(super) fn shifted_texts(&self, shift: i64, other_sections: &[String]) -> Vec<String> {
         let excesses: Vec<i64> =
-            other_sections.iter().filter_map(|text| self.excess(&SectionText::parse(text)?)).collect();
+            other_sections.iter().filter_map(|text| self.length_difference(&SectionText::parse(text)?)).collect();
         let SectionText { lower, upper, stride } = *self;
         let mut upper_bounds = Vec::new();
         if !upper.is_empty() && excesses.iter().all(|&excess| excess == 0) {
-            upper_bounds.push(moved_bound(upper, shift));
+            upper_bounds.push(shifted_bound(upper, shift));
         }
         // If the texts are inconclusive, offer both or neither, because `--fix-code` applies a hint that is the only
         // one.
@@ -82,7 +82,7 @@ impl<'t> SectionText<'t> {
             upper_bounds.push(upper.to_owned());
         }
         let ends = upper_bounds.iter().filter(|_| !lower.is_empty());
-        ends.map(|upper| format!("{}:{upper}{stride}", moved_bound(lower, shift))).collect()
+        ends.map(|upper| format!("{}:{upper}{stride}", shifted_bound(lower, shift))).collect()
     }
 }
 
@@ -103,14 +103,14 @@ mod tests {
             ("x2*3", 1, "x2*3+1"),
             ("n*-3", 1, "n*-3+1"),
         ] {
-            assert_eq!(moved_bound(text, shift), expected);
+            assert_eq!(shifted_bound(text, shift), expected);
         }
     }
 
     #[test]
     fn a_section_that_is_moved_conforms_with_the_others() {
         let move_down = |text: &str, other_section: &str| {
-            SectionText::parse(text).expect("a section").moved(-1, &[other_section.to_owned()])
+            SectionText::parse(text).expect("a section").shifted_texts(-1, &[other_section.to_owned()])
         };
         assert_eq!(move_down("2:n-1", "2:N-1"), ["1:n-2"]);
         assert_eq!(move_down("2:n-2", "2:n-1"), ["1:n-2"]);

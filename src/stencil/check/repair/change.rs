@@ -17,11 +17,11 @@ use crate::computations::{
 };
 
 /// The largest amount by which a repair changes the constant in a subscript.
-const FARTHEST: i64 = 4;
+const MAX_SHIFT: i64 = 4;
 
 /// The kinds of mistakes, most likely first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) enum Slip {
+pub(crate) enum Mistake {
     /// A wrong sign.
     Sign,
     /// An offset that is off by one.
@@ -54,7 +54,7 @@ pub(crate) enum ChangeSite {
 #[derive(Clone, Debug)]
 pub(crate) struct Change {
     /// The kind of mistake that the change undoes.
-    pub slip: Slip,
+    pub mistake: Mistake,
     /// The part of the computation that the change edits.
     pub site: ChangeSite,
     /// The span of the source text that is replaced.
@@ -70,7 +70,7 @@ pub(crate) struct Change {
 
 impl Change {
     /// Returns the change in the length of the reference's subscripts, in characters.
-    pub(crate) fn growth(&self) -> isize {
+    pub(crate) fn length_change(&self) -> isize {
         let [before, after] = self.subscripts.each_ref().map(|texts| texts.iter().map(String::len).sum::<usize>());
         after.cast_signed() - before.cast_signed()
     }
@@ -78,7 +78,7 @@ impl Change {
 
 /// A replacement subscript: its source text, and its classification as an offset or a fixed index.
 pub(super) struct NewSubscript {
-    pub slip: Slip,
+    pub mistake: Mistake,
     pub edit: CoordinateEdit,
     /// The text of all subscripts after the change.
     pub texts: Vec<String>,
@@ -118,7 +118,7 @@ impl CoordinateEdit {
 }
 
 /// Generates the candidate changes to the subscripts of one reference.
-pub(super) fn of_reference(
+pub(super) fn reference_changes(
     input: CheckInput<'_>,
     checked: &CheckedStatement<'_>,
     array: ArrayId,
@@ -129,12 +129,13 @@ pub(super) fn of_reference(
     let Some(pattern) = original_reads.iter().find(|read| read.span == span && read.ordinal == 0) else {
         return Vec::new();
     };
-    let Some(texts) = texts_of(input, &pattern.subscripts) else { return Vec::new() };
+    let Some(texts) = subscript_texts(input, &pattern.subscripts) else { return Vec::new() };
     let mut changes = Vec::new();
     let variables = checked.variables_at(pattern.statement);
-    let conforming = |axis| sections(input, checked, axis, span);
-    let candidates = subscripts(input, &pattern.subscripts, &pattern.coordinates, &texts, &variables, &conforming);
-    for new in candidates.into_iter().chain(based::subscripts(checked, &pattern.subscripts, &texts)) {
+    let conforming = |axis| corresponding_sections(input, checked, axis, span);
+    let candidates =
+        subscript_changes(input, &pattern.subscripts, &pattern.coordinates, &texts, &variables, &conforming);
+    for new in candidates.into_iter().chain(based::based_subscript_changes(checked, &pattern.subscripts, &texts)) {
         if moves_lower_bound(input, checked.key(array), &texts, &new.texts) {
             continue;
         }
@@ -143,14 +144,14 @@ pub(super) fn of_reference(
             new.edit.apply(&mut read.coordinates, &mut read.subscripts);
         }
         let Some(replacement) =
-            notation::reference_with(input.scopes.tree, pattern.span, &pattern.subscripts, &new.texts)
+            notation::reference_with_subscripts(input.scopes.tree, pattern.span, &pattern.subscripts, &new.texts)
         else {
             continue;
         };
         let changed = ChangedComputation { left: None, reads: [(array, reads)].into() };
         let subscripts = [texts.clone(), new.texts];
         changes.push(Change {
-            slip: new.slip,
+            mistake: new.mistake,
             site: ChangeSite::Reference(array),
             span,
             replacement,
@@ -169,7 +170,7 @@ pub(super) fn is_movable(input: CheckInput<'_>, read: &ClassifiedRead) -> bool {
             (WrittenForm::Direct, _) | (_, None) => true,
             (WrittenForm::Computed, Some(_)) | (WrittenForm::Several, Some(Axis::Variable(_))) => false,
             (WrittenForm::Several, Some(Axis::Section(_))) => {
-                let text = notation::compact(input.scopes.tree, subscript.span).unwrap_or_default();
+                let text = notation::compact_text(input.scopes.tree, subscript.span).unwrap_or_default();
                 !SectionText::parse(&text).is_some_and(|section| section.is_open())
             }
         };
@@ -177,10 +178,10 @@ pub(super) fn is_movable(input: CheckInput<'_>, read: &ClassifiedRead) -> bool {
 }
 
 /// Generates the candidate changes to the subscripts of the left side.
-pub(super) fn of_left_side(input: CheckInput<'_>, checked: &CheckedStatement<'_>) -> Vec<Change> {
+pub(super) fn left_side_changes(input: CheckInput<'_>, checked: &CheckedStatement<'_>) -> Vec<Change> {
     let left = &checked.computation.left;
     let (Some(pattern), Some(coordinates)) = (&left.written, coordinates_of(left)) else { return Vec::new() };
-    let Some(texts) = texts_of(input, &pattern.subscripts) else { return Vec::new() };
+    let Some(texts) = subscript_texts(input, &pattern.subscripts) else { return Vec::new() };
     let mut changes = Vec::new();
     // A neighbourhood index may be written out; any other stays as it is, since the kind of computation depends on it.
     let mut written_subscripts = pattern.subscripts.clone();
@@ -192,9 +193,9 @@ pub(super) fn of_left_side(input: CheckInput<'_>, checked: &CheckedStatement<'_>
         subscript.form = if axis.is_some() { WrittenForm::Direct } else { WrittenForm::Computed };
     }
     let variables = checked.variables_at(checked.computation.statement);
-    let conforming = |axis| sections(input, checked, axis, pattern.span);
-    let candidates = subscripts(input, &written_subscripts, &coordinates, &texts, &variables, &conforming);
-    for new in candidates.into_iter().chain(based::subscripts(checked, &written_subscripts, &texts)) {
+    let conforming = |axis| corresponding_sections(input, checked, axis, pattern.span);
+    let candidates = subscript_changes(input, &written_subscripts, &coordinates, &texts, &variables, &conforming);
+    for new in candidates.into_iter().chain(based::based_subscript_changes(checked, &written_subscripts, &texts)) {
         if moves_lower_bound(input, left.array.as_ref(), &texts, &new.texts) {
             continue;
         }
@@ -212,13 +213,14 @@ pub(super) fn of_left_side(input: CheckInput<'_>, checked: &CheckedStatement<'_>
                 Coordinate::Absolute(_) => None,
             };
         }
-        let replacement = notation::reference_with(input.scopes.tree, pattern.span, &pattern.subscripts, &new.texts)
-            .filter(|_| is_possible);
+        let replacement =
+            notation::reference_with_subscripts(input.scopes.tree, pattern.span, &pattern.subscripts, &new.texts)
+                .filter(|_| is_possible);
         let Some(replacement) = replacement else { continue };
         let changed = ChangedComputation { left: Some(changed), ..ChangedComputation::default() };
         let subscripts = [texts.clone(), new.texts];
         changes.push(Change {
-            slip: new.slip,
+            mistake: new.mistake,
             site: ChangeSite::LeftSide,
             span: pattern.span,
             replacement,
@@ -231,7 +233,7 @@ pub(super) fn of_left_side(input: CheckInput<'_>, checked: &CheckedStatement<'_>
 
 /// Returns the classified subscripts of an assignment's left side, or `None` if a subscript cannot be classified.
 fn coordinates_of(left: &LeftSide) -> Option<Vec<Coordinate>> {
-    let some_range = AbsoluteIndex { place: None, ..AbsoluteIndex::constant(0) };
+    let some_range = AbsoluteIndex { encoded: None, ..AbsoluteIndex::constant(0) };
     let coordinate = |axis: &Option<Axis>| match axis {
         Some(axis) => Some(Coordinate::Relative(*axis, *left.axes.get(axis)?)),
         None => Some(Coordinate::Absolute(some_range.clone())),
@@ -239,13 +241,18 @@ fn coordinates_of(left: &LeftSide) -> Option<Vec<Coordinate>> {
     left.problem.is_none().then(|| left.subscripts.iter().map(coordinate).collect::<Option<_>>())?
 }
 
-fn texts_of(input: CheckInput<'_>, subscripts: &[WrittenSubscript]) -> Option<Vec<String>> {
-    subscripts.iter().map(|subscript| notation::compact(input.scopes.tree, subscript.span)).collect()
+fn subscript_texts(input: CheckInput<'_>, subscripts: &[WrittenSubscript]) -> Option<Vec<String>> {
+    subscripts.iter().map(|subscript| notation::compact_text(input.scopes.tree, subscript.span)).collect()
 }
 
 /// Returns the texts of the array sections in an assignment that correspond to the section `axis` of the left side. The
 /// sections in the reference at the span `reference` are omitted.
-fn sections(input: CheckInput<'_>, checked: &CheckedStatement<'_>, axis: Axis, reference: Span) -> Vec<String> {
+fn corresponding_sections(
+    input: CheckInput<'_>,
+    checked: &CheckedStatement<'_>,
+    axis: Axis,
+    reference: Span,
+) -> Vec<String> {
     // A section in an array constructor is only part of the conforming operand.
     let mut has_constructor = false;
     if let Some((_, value, _)) = assignment_of(&input.scopes.tree.statements[checked.computation.statement].kind) {
@@ -263,12 +270,12 @@ fn sections(input: CheckInput<'_>, checked: &CheckedStatement<'_>, axis: Axis, r
     let other_sections = on_left
         .chain(on_right)
         .filter(|(subscript, subscript_axis)| *subscript_axis == Some(axis) && !reference.encloses(subscript.span));
-    other_sections.filter_map(|(subscript, _)| notation::compact(input.scopes.tree, subscript.span)).collect()
+    other_sections.filter_map(|(subscript, _)| notation::compact_text(input.scopes.tree, subscript.span)).collect()
 }
 
 /// Generates every candidate repair that changes one subscript of a reference or swaps two subscripts. `sections`
 /// returns the array sections that a changed section must conform with.
-fn subscripts(
+fn subscript_changes(
     input: CheckInput<'_>,
     written_subscripts: &[WrittenSubscript],
     coordinates: &[Coordinate],
@@ -281,11 +288,7 @@ fn subscripts(
         let mut add = |mistake, coordinate, text| {
             let mut texts = texts.to_vec();
             texts[dimension] = text;
-            candidates.push(NewSubscript {
-                slip: mistake,
-                edit: CoordinateEdit::Set(vec![(dimension, coordinate)]),
-                texts,
-            });
+            candidates.push(NewSubscript { mistake, edit: CoordinateEdit::Set(vec![(dimension, coordinate)]), texts });
         };
         let WrittenSubscript { span, constant, form, .. } = written_subscripts[dimension];
         let is_direct = form == WrittenForm::Direct;
@@ -293,9 +296,9 @@ fn subscripts(
             Coordinate::Relative(axis @ Axis::Section(_), offset) => {
                 let Some(triplet) = SectionText::parse(&texts[dimension]) else { continue };
                 let other_sections = sections(*axis);
-                for (shift, offset) in distances().filter_map(|shift| Some((shift, offset.checked_add(shift)?))) {
-                    for text in triplet.moved(shift, &other_sections) {
-                        add(slip_of(shift), Coordinate::Relative(*axis, offset), text);
+                for (shift, offset) in shift_amounts().filter_map(|shift| Some((shift, offset.checked_add(shift)?))) {
+                    for text in triplet.shifted_texts(shift, &other_sections) {
+                        add(mistake_for_shift(shift), Coordinate::Relative(*axis, offset), text);
                     }
                 }
             }
@@ -305,26 +308,30 @@ fn subscripts(
                     .and_then(|negation| negation.checked_sub(constant))
                     .filter(|&shift| shift != 0);
                 let changes = sign
-                    .map(|shift| (Slip::Sign, shift))
+                    .map(|shift| (Mistake::Sign, shift))
                     .into_iter()
-                    .chain(distances().map(|shift| (slip_of(shift), shift)));
+                    .chain(shift_amounts().map(|shift| (mistake_for_shift(shift), shift)));
                 for (mistake, shift) in changes {
                     if let (Some(offset), Some(constant)) = (offset.checked_add(shift), constant.checked_add(shift)) {
-                        let text = notation::over_axis(input, *axis, Some(span), constant);
+                        let text = notation::axis_offset_text(input, *axis, Some(span), constant);
                         add(mistake, Coordinate::Relative(*axis, offset), text);
                     }
                 }
                 for new_axis in variables.iter().filter(|candidate| *candidate != axis) {
-                    let text = notation::over_axis(input, *new_axis, None, constant);
-                    add(Slip::Variable, Coordinate::Relative(*new_axis, *offset), text);
+                    let text = notation::axis_offset_text(input, *new_axis, None, constant);
+                    add(Mistake::Variable, Coordinate::Relative(*new_axis, *offset), text);
                 }
             }
-            Coordinate::Absolute(AbsoluteIndex { place: code, form }) if code.is_some() || is_direct => {
+            Coordinate::Absolute(AbsoluteIndex { encoded: code, form }) if code.is_some() || is_direct => {
                 if let Some(DecodedIndex::Fixed(value)) = code.map(DecodedIndex::decode)
                     && written_subscripts[dimension].based.is_none()
                 {
-                    for value in distances().filter_map(|shift| value.checked_add(shift)) {
-                        add(Slip::FixedIndex, Coordinate::Absolute(AbsoluteIndex::constant(value)), value.to_string());
+                    for value in shift_amounts().filter_map(|shift| value.checked_add(shift)) {
+                        add(
+                            Mistake::FixedIndex,
+                            Coordinate::Absolute(AbsoluteIndex::constant(value)),
+                            value.to_string(),
+                        );
                     }
                 }
                 // `k+1`, with the variable of a finished loop, may be meant to be `i+1`.
@@ -332,27 +339,27 @@ fn subscripts(
                 for (axis, offset) in
                     variables.iter().flat_map(|axis| [(axis, 0), (axis, retained_constant.unwrap_or(0))])
                 {
-                    let text = notation::over_axis(input, *axis, None, offset);
-                    add(Slip::Variable, Coordinate::Relative(*axis, offset), text);
+                    let text = notation::axis_offset_text(input, *axis, None, offset);
+                    add(Mistake::Variable, Coordinate::Relative(*axis, offset), text);
                 }
             }
             Coordinate::Relative(..) | Coordinate::Absolute(_) => {}
         }
     }
-    candidates.extend(swaps(input, written_subscripts, coordinates, texts));
+    candidates.extend(subscript_swaps(input, written_subscripts, coordinates, texts));
     candidates
 }
 
-pub(super) fn distances() -> impl Iterator<Item = i64> {
-    (1..=FARTHEST).flat_map(|distance| [-distance, distance])
+pub(super) fn shift_amounts() -> impl Iterator<Item = i64> {
+    (1..=MAX_SHIFT).flat_map(|distance| [-distance, distance])
 }
 
-pub(super) fn slip_of(shift: i64) -> Slip {
-    if shift.abs() == 1 { Slip::OffByOne } else { Slip::Constant }
+pub(super) fn mistake_for_shift(shift: i64) -> Mistake {
+    if shift.abs() == 1 { Mistake::OffByOne } else { Mistake::Constant }
 }
 
 /// Generates the candidate repairs that swap two subscripts of a reference, or swap only their constant terms.
-fn swaps(
+fn subscript_swaps(
     input: CheckInput<'_>,
     written_subscripts: &[WrittenSubscript],
     coordinates: &[Coordinate],
@@ -364,8 +371,8 @@ fn swaps(
             let mut swapped = texts.to_vec();
             swapped.swap(first_dimension, second_dimension);
             candidates.extend(
-                exchange(written_subscripts, texts, second_dimension, first_dimension).map(|edit| NewSubscript {
-                    slip: Slip::Swap,
+                swap_edit(written_subscripts, texts, second_dimension, first_dimension).map(|edit| NewSubscript {
+                    mistake: Mistake::Swap,
                     edit,
                     texts: swapped,
                 }),
@@ -389,16 +396,24 @@ fn swaps(
                 continue;
             };
             let mut swapped = texts.to_vec();
-            swapped[first_dimension] =
-                notation::over_axis(input, *first, Some(written_subscripts[first_dimension].span), second_constant);
-            swapped[second_dimension] =
-                notation::over_axis(input, *second, Some(written_subscripts[second_dimension].span), first_constant);
+            swapped[first_dimension] = notation::axis_offset_text(
+                input,
+                *first,
+                Some(written_subscripts[first_dimension].span),
+                second_constant,
+            );
+            swapped[second_dimension] = notation::axis_offset_text(
+                input,
+                *second,
+                Some(written_subscripts[second_dimension].span),
+                first_constant,
+            );
             let new_coordinates = vec![
                 (first_dimension, Coordinate::Relative(*first, first_offset)),
                 (second_dimension, Coordinate::Relative(*second, second_offset)),
             ];
             candidates.push(NewSubscript {
-                slip: Slip::Swap,
+                mistake: Mistake::Swap,
                 edit: CoordinateEdit::Set(new_coordinates),
                 texts: swapped,
             });
@@ -409,7 +424,7 @@ fn swaps(
 
 /// Returns how a read's coordinates change when two subscripts are swapped. Returns `None` if the swap reorders two
 /// different array sections, because sections are matched with the sections of the left side by their order.
-fn exchange(subscripts: &[WrittenSubscript], texts: &[String], first: usize, last: usize) -> Option<CoordinateEdit> {
+fn swap_edit(subscripts: &[WrittenSubscript], texts: &[String], first: usize, last: usize) -> Option<CoordinateEdit> {
     let is_section = |dimension: usize| subscripts[dimension].form == WrittenForm::Several;
     let mut from: Vec<usize> = (0..subscripts.len()).collect();
     from.swap(first, last);
@@ -439,7 +454,7 @@ fn moves_lower_bound(input: CheckInput<'_>, array: Option<&ArrayKey>, before: &[
 
 /// Returns the repair that renames the array in one reference, such as `a(i)` to `c(i)`. Returns `None` if the read
 /// cannot be transferred to the other array, as with a read inside a function.
-pub(super) fn renamed(
+pub(super) fn rename_change(
     input: CheckInput<'_>,
     checked: &CheckedStatement<'_>,
     from: ArrayId,
@@ -448,15 +463,15 @@ pub(super) fn renamed(
 ) -> Option<Change> {
     let (moved_reads, remaining_reads): (Vec<ClassifiedRead>, Vec<ClassifiedRead>) =
         checked.reads(from).iter().cloned().partition(|read| read.span == span);
-    if checked.is_open(from) || moved_reads.iter().any(|read| read.ordinal != 0) {
+    if checked.is_partly_described(from) || moved_reads.iter().any(|read| read.ordinal != 0) {
         return None;
     }
     let mut reads = checked.reads(to).to_vec();
     reads.extend(moved_reads);
-    let replacement = with_name(input, span, checked.spelling(from), checked.spelling(to))?;
+    let replacement = renamed_reference(input, span, checked.spelling(from), checked.spelling(to))?;
     let changed = ChangedComputation { left: None, reads: [(from, remaining_reads), (to, reads)].into() };
     Some(Change {
-        slip: Slip::Name,
+        mistake: Mistake::Name,
         site: ChangeSite::Reference(from),
         span,
         replacement,
@@ -467,8 +482,8 @@ pub(super) fn renamed(
 
 /// Returns the text of the reference at `span` with the array name `from` replaced by `to`. Names with intermediate
 /// components are not supported.
-fn with_name(input: CheckInput<'_>, span: Span, from: &str, to: &str) -> Option<String> {
-    let source = notation::compact(input.scopes.tree, span)?;
+fn renamed_reference(input: CheckInput<'_>, span: Span, from: &str, to: &str) -> Option<String> {
+    let source = notation::compact_text(input.scopes.tree, span)?;
     let head = source.get(..from.len())?;
     let rest = source.get(from.len()..)?;
     (head.eq_ignore_ascii_case(from) && rest.starts_with('(')).then(|| format!("{to}{rest}"))

@@ -7,27 +7,27 @@ use std::collections::BTreeSet;
 use camfort_source::Span;
 use camfort_syntax::UnitId;
 
-use super::definition::scalars;
+use super::definition::subscript_scalars;
 use super::world::CheckedStatement;
 use crate::check::input::CheckInput;
 use crate::spec::Approximation;
 
 /// The reads that agree with an exact specification, in statements without findings.
 #[derive(Default)]
-pub(crate) struct Confirmed {
+pub(crate) struct ConfirmedReads {
     /// The spans of the confirmed references.
     pub references: BTreeSet<Span>,
     /// The lower-case names of the scalars that the confirmed references use as subscripts, each with its program unit.
-    pub indices: BTreeSet<(UnitId, String)>,
+    pub subscript_scalars: BTreeSet<(UnitId, String)>,
 }
 
-impl Confirmed {
+impl ConfirmedReads {
     /// Collects the confirmed reads of the statements in `conforming`, which must have no findings.
     pub(crate) fn new<'j, 's: 'j>(
         input: CheckInput<'_>,
         conforming: impl Iterator<Item = &'j CheckedStatement<'s>>,
     ) -> Self {
-        let mut confirmed = Confirmed::default();
+        let mut confirmed = ConfirmedReads::default();
         for checked in conforming {
             let is_exact = |&group: &usize| {
                 checked.groups[group]
@@ -39,7 +39,9 @@ impl Confirmed {
                 (0..checked.groups.len()).filter(is_exact).flat_map(|group| checked.reads(checked.array_of(group)))
             {
                 confirmed.references.insert(read.span);
-                confirmed.indices.extend(scalars(input, read).map(|name| (checked.computation.unit, name)));
+                confirmed
+                    .subscript_scalars
+                    .extend(subscript_scalars(input, read).map(|name| (checked.computation.unit, name)));
             }
         }
         confirmed

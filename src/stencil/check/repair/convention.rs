@@ -47,13 +47,14 @@ impl<'s> Conventions<'s> {
             ChangeSite::Definition => None,
         };
         let Some(array) = array else { return 0 };
-        let [before, after] = change.subscripts.each_ref().map(|texts| self.deviant(array, change.span, texts));
+        let [before, after] =
+            change.subscripts.each_ref().map(|texts| self.unconventional_count(array, change.span, texts));
         after.cast_signed() - before.cast_signed()
     }
 
     /// Counts the unconventional subscripts of a reference. A subscript counts if no other reference to the array uses
     /// its first name in that dimension, and counts again if an earlier subscript has the same first name.
-    fn deviant(&self, array: &'s ArrayKey, reference: Span, subscripts: &[String]) -> usize {
+    fn unconventional_count(&self, array: &'s ArrayKey, reference: Span, subscripts: &[String]) -> usize {
         let names: Vec<Vec<u8>> = subscripts.iter().map(|text| first_name(text.as_bytes())).collect();
         let deviation_count = |(dimension, name): (usize, &Vec<u8>)| {
             let mut similar_references = self.0.get(&(array, dimension, name.clone())).into_iter().flatten();

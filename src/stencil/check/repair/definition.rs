@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use camfort_semantics::flow::assignment_of;
 use camfort_source::Span;
 
-use super::bounds::{moved_bound, split_number};
-use super::change::{Change, ChangeSite, Slip, distances, slip_of};
+use super::bounds::{shifted_bound, split_number};
+use super::change::{Change, ChangeSite, Mistake, mistake_for_shift, shift_amounts};
 use super::world::{ArrayId, ChangedComputation, CheckedStatement};
 use crate::check::input::CheckInput;
 use crate::check::notation;
@@ -14,36 +14,43 @@ use crate::computations::{ClassifiedRead, Coordinate};
 
 /// Generates changes to the assignments of scalars that are used as whole subscripts, such as `ip` in `a(ip)`. A scalar
 /// is skipped if a statement that satisfies its specification also uses it.
-pub(super) fn changes(
+pub(super) fn definition_changes(
     input: CheckInput<'_>,
     checked: &CheckedStatement<'_>,
     arrays: &[ArrayId],
     is_confirmed: impl Fn(&str) -> bool,
 ) -> Vec<Change> {
     let reads = arrays.iter().flat_map(|&array| checked.reads(array));
-    let mut names: BTreeSet<String> = reads.flat_map(|read| scalars(input, read)).collect();
+    let mut names: BTreeSet<String> = reads.flat_map(|read| subscript_scalars(input, read)).collect();
     names.retain(|name| !is_confirmed(name));
-    names.iter().flat_map(|name| of_name(input, checked, arrays, name)).collect()
+    names.iter().flat_map(|name| scalar_changes(input, checked, arrays, name)).collect()
 }
 
 /// Returns the lower-case names of the scalars that form a whole subscript of a read and are computed from a loop
 /// variable.
-pub(super) fn scalars(input: CheckInput<'_>, read: &ClassifiedRead) -> impl Iterator<Item = String> {
-    (0..read.subscripts.len()).filter(|_| !read.is_plain).filter_map(move |dimension| scalar(input, read, dimension))
+pub(super) fn subscript_scalars(input: CheckInput<'_>, read: &ClassifiedRead) -> impl Iterator<Item = String> {
+    (0..read.subscripts.len())
+        .filter(|_| !read.is_direct)
+        .filter_map(move |dimension| subscript_scalar(input, read, dimension))
 }
 
 /// Returns the lower-case name of a read's subscript in one dimension, if the subscript is just a scalar variable that
 /// varies with a loop, such as `ip` in `a(ip)`.
-fn scalar(input: CheckInput<'_>, read: &ClassifiedRead, dimension: usize) -> Option<String> {
+fn subscript_scalar(input: CheckInput<'_>, read: &ClassifiedRead, dimension: usize) -> Option<String> {
     let is_relative = matches!(read.coordinates[dimension], Coordinate::Relative(..));
-    let text = notation::compact(input.scopes.tree, read.subscripts[dimension].span).filter(|_| is_relative)?;
+    let text = notation::compact_text(input.scopes.tree, read.subscripts[dimension].span).filter(|_| is_relative)?;
     let is_name = text.bytes().all(camfort_source::is_name_byte) && !text.as_bytes().first()?.is_ascii_digit();
     is_name.then(|| text.to_ascii_lowercase())
 }
 
-fn of_name(input: CheckInput<'_>, checked: &CheckedStatement<'_>, arrays: &[ArrayId], name: &str) -> Vec<Change> {
-    let Some(span) = definition(input, checked, name) else { return Vec::new() };
-    let Some(text) = notation::compact(input.scopes.tree, span) else { return Vec::new() };
+fn scalar_changes(
+    input: CheckInput<'_>,
+    checked: &CheckedStatement<'_>,
+    arrays: &[ArrayId],
+    name: &str,
+) -> Vec<Change> {
+    let Some(span) = only_definition(input, checked, name) else { return Vec::new() };
+    let Some(text) = notation::compact_text(input.scopes.tree, span) else { return Vec::new() };
     let shifted_change = |shift: i64| {
         let mut changed = ChangedComputation::default();
         for &array in arrays {
@@ -51,7 +58,7 @@ fn of_name(input: CheckInput<'_>, checked: &CheckedStatement<'_>, arrays: &[Arra
             let mut moves = false;
             for read in &mut reads {
                 for dimension in 0..read.subscripts.len() {
-                    if scalar(input, read, dimension).as_deref() == Some(name)
+                    if subscript_scalar(input, read, dimension).as_deref() == Some(name)
                         && let Coordinate::Relative(_, offset) = &mut read.coordinates[dimension]
                     {
                         *offset = offset.checked_add(shift)?;
@@ -63,9 +70,13 @@ fn of_name(input: CheckInput<'_>, checked: &CheckedStatement<'_>, arrays: &[Arra
                 changed.reads.insert(array, reads);
             }
         }
-        let replacement = moved_bound(&text, shift);
+        let replacement = shifted_bound(&text, shift);
         Some(Change {
-            slip: if split_number(&text).1.checked_mul(-2) == Some(shift) { Slip::Sign } else { slip_of(shift) },
+            mistake: if split_number(&text).1.checked_mul(-2) == Some(shift) {
+                Mistake::Sign
+            } else {
+                mistake_for_shift(shift)
+            },
             site: ChangeSite::Definition,
             span,
             replacement,
@@ -73,12 +84,12 @@ fn of_name(input: CheckInput<'_>, checked: &CheckedStatement<'_>, arrays: &[Arra
             changed,
         })
     };
-    distances().filter_map(shifted_change).collect()
+    shift_amounts().filter_map(shifted_change).collect()
 }
 
 /// Returns the right side of the only assignment to a scalar in the unit of a computation, or `None` if there are
 /// several assignments or none.
-fn definition(input: CheckInput<'_>, checked: &CheckedStatement<'_>, name: &str) -> Option<Span> {
+fn only_definition(input: CheckInput<'_>, checked: &CheckedStatement<'_>, name: &str) -> Option<Span> {
     let tree = input.scopes.tree;
     let name = tree.names.get(name)?;
     let mut value_spans = tree.statements.iter_enumerated().filter_map(|(id, statement)| {

@@ -26,11 +26,11 @@ use camfort_source::{Span, limits};
 use super::input::CheckInput;
 use super::notation;
 use crate::computations::ClassifiedRead;
-use change::{Change, ChangeSite, Slip};
+use change::{Change, ChangeSite, Mistake};
 use order::Disorder;
 use world::{ArrayId, conforms};
 
-pub(super) use confirmed::Confirmed;
+pub(super) use confirmed::ConfirmedReads;
 pub(super) use convention::Conventions;
 pub(super) use world::{CheckedGroup, CheckedStatement};
 
@@ -47,11 +47,11 @@ pub(super) struct Repairs<'j, 's> {
 }
 
 /// For each candidate change, the number of statements that it repairs. The key is the replaced span and the new text.
-pub(super) type ClearedStatements = HashMap<(Span, String), usize>;
+pub(super) type RepairCounts = HashMap<(Span, String), usize>;
 
 /// Counts the statements that each change repairs.
-pub(super) fn cleared(repairs: &[Repairs<'_, '_>]) -> ClearedStatements {
-    let mut cleared = ClearedStatements::new();
+pub(super) fn repair_counts(repairs: &[Repairs<'_, '_>]) -> RepairCounts {
+    let mut cleared = RepairCounts::new();
     for (_, change) in repairs.iter().flat_map(|repairs| &repairs.candidates) {
         *cleared.entry((change.span, change.replacement.clone())).or_default() += 1;
     }
@@ -64,13 +64,13 @@ impl<'j, 's> Repairs<'j, 's> {
         input: CheckInput<'_>,
         checked: &'j CheckedStatement<'s>,
         conventions: &Conventions<'s>,
-        confirmed: &Confirmed,
+        confirmed: &ConfirmedReads,
     ) -> Self {
         let mut candidates: Vec<(Likelihood, Change)> = Vec::new();
         let possible = if limits::exceeds!(checked.all_reads().count(), MAX_READS) {
             Vec::new()
         } else {
-            changes(input, checked, confirmed)
+            candidate_changes(input, checked, confirmed)
         };
         for change in possible {
             let is_new = |(_, candidate): &(Likelihood, Change)| {
@@ -79,30 +79,32 @@ impl<'j, 's> Repairs<'j, 's> {
             if conforms(input, checked, &change.changed) && candidates.iter().all(is_new) {
                 let (deviation, disorder) =
                     (conventions.deviation(checked, &change), order::disorder(checked, &change));
-                candidates.push((Likelihood { deviation, slip: change.slip, disorder }, change));
+                candidates.push((Likelihood { deviation, mistake: change.mistake, disorder }, change));
             }
         }
         Repairs { checked, candidates }
     }
 
     /// Returns the indices of the statement's findings.
-    pub(super) fn findings(&self) -> impl Iterator<Item = usize> {
+    pub(super) fn finding_indices(&self) -> impl Iterator<Item = usize> {
         self.checked.groups.iter().filter_map(|group| group.finding)
     }
 
     /// Returns the most likely changes: first by the number of statements that they repair, then by the kind of
     /// mistake. The change with the shortest subscripts comes first, because `b(i+1) = a(i)` more likely means `b(i) =
     /// a(i)` than `b(i+1) = a(i+1)`.
-    pub(super) fn likeliest(&self, cleared: &ClearedStatements) -> Vec<&Change> {
+    pub(super) fn likeliest(&self, cleared: &RepairCounts) -> Vec<&Change> {
         let count = |change: &Change| cleared.get(&(change.span, change.replacement.clone())).copied().unwrap_or(0);
         let max_count = self.candidates.iter().map(|(_, change)| count(change)).max();
         let top_candidates = self.candidates.iter().filter(|(_, change)| Some(count(change)) == max_count);
         let mut candidates = most_likely(top_candidates.clone());
         // One finding is not enough evidence to blame only the left side.
-        if self.findings().count() == 1 && candidates.iter().all(|(_, change)| change.site == ChangeSite::LeftSide) {
+        if self.finding_indices().count() == 1
+            && candidates.iter().all(|(_, change)| change.site == ChangeSite::LeftSide)
+        {
             candidates.extend(most_likely(top_candidates.filter(|(_, change)| change.site != ChangeSite::LeftSide)));
         }
-        candidates.sort_by_key(|(_, change)| (change.growth(), change.site, change.span));
+        candidates.sort_by_key(|(_, change)| (change.length_change(), change.site, change.span));
         if candidates.len() > MAX_HINTS {
             return Vec::new();
         }
@@ -115,7 +117,7 @@ impl<'j, 's> Repairs<'j, 's> {
     ///
     /// A shift of the left side does not count as an alternative, because it is possible wherever all reads are off by
     /// the same amount.
-    pub(super) fn is_unrivalled(&self, change: &Change, cleared: &ClearedStatements) -> bool {
+    pub(super) fn is_only_repair(&self, change: &Change, cleared: &RepairCounts) -> bool {
         let count = |change: &Change| cleared.get(&(change.span, change.replacement.clone()));
         let is_rival = |candidate: &Change| {
             !std::ptr::eq(candidate, change)
@@ -143,21 +145,21 @@ fn most_likely<'c>(
     let Some(best) = candidates.clone().map(|(likelihood, _)| *likelihood).min() else { return Vec::new() };
     // One pair of reads in a different order is not enough evidence.
     let is_as_likely = |likelihood: &Likelihood| {
-        (likelihood.deviation, likelihood.slip) == (best.deviation, best.slip)
+        (likelihood.deviation, likelihood.mistake) == (best.deviation, best.mistake)
             && likelihood.disorder.0 <= best.disorder.0 + 1
     };
     candidates.filter(|(likelihood, _)| is_as_likely(likelihood)).collect()
 }
 
 /// Attaches the candidate repairs in `hints` to the finding that they would remove.
-pub(super) fn add(input: CheckInput<'_>, hints: &[&Change], finding: &mut Finding) {
+pub(super) fn attach_hints(input: CheckInput<'_>, hints: &[&Change], finding: &mut Finding) {
     let mut alternatives: Vec<String> = Vec::new();
     for change in hints {
         let location = Location::from_span(&input.scopes.tree.source.texts, change.span);
         let is_on_same_line =
             location.start.line == finding.location.start.line && location.path == finding.location.path;
         let line_clause = if is_on_same_line { String::new() } else { format!(" in line {}", location.start.line) };
-        let Some(current_text) = notation::compact(input.scopes.tree, change.span) else { continue };
+        let Some(current_text) = notation::compact_text(input.scopes.tree, change.span) else { continue };
         let alternative = format!("'{current_text}'{line_clause} is changed to '{}'", change.replacement);
         // Either of two identical references may be the wrong one.
         if !alternatives.contains(&alternative) {
@@ -177,18 +179,18 @@ pub(super) fn add(input: CheckInput<'_>, hints: &[&Change], finding: &mut Findin
 struct Likelihood {
     /// The change in the number of unconventional subscripts; see [`Conventions::deviation`].
     deviation: isize,
-    slip: Slip,
+    mistake: Mistake,
     disorder: Disorder,
 }
 
 /// Returns all candidate changes that might remove every finding of a statement.
-fn changes(input: CheckInput<'_>, checked: &CheckedStatement<'_>, confirmed: &Confirmed) -> Vec<Change> {
-    let failing = checked.failing();
+fn candidate_changes(input: CheckInput<'_>, checked: &CheckedStatement<'_>, confirmed: &ConfirmedReads) -> Vec<Change> {
+    let failing = checked.failing_arrays();
     let spans = |array: ArrayId| checked.reads(array).iter().map(|read| read.span).collect::<BTreeSet<Span>>();
     let mut candidates = Vec::new();
     if let [array] = failing.as_slice() {
-        for span in world::suspects(input, checked, *array) {
-            candidates.extend(change::of_reference(input, checked, *array, span));
+        for span in world::suspect_references(input, checked, *array) {
+            candidates.extend(change::reference_changes(input, checked, *array, span));
         }
     }
     let read = (0..checked.computation.arrays.len()).map(ArrayId::Read);
@@ -197,21 +199,22 @@ fn changes(input: CheckInput<'_>, checked: &CheckedStatement<'_>, confirmed: &Co
     for &from in &arrays {
         for &to in arrays.iter().filter(|to| **to != from) {
             if failing.iter().all(|array| [from, to].contains(array)) {
-                candidates
-                    .extend(spans(from).into_iter().filter_map(|span| change::renamed(input, checked, from, to, span)));
+                candidates.extend(
+                    spans(from).into_iter().filter_map(|span| change::rename_change(input, checked, from, to, span)),
+                );
             }
         }
     }
     // Specifications often do not determine the variable of a subscript.
-    let is_open = |change: &Change| matches!(change.slip, Slip::Variable | Slip::Swap);
+    let is_open = |change: &Change| matches!(change.mistake, Mistake::Variable | Mistake::Swap);
     candidates.retain(|change| is_open(change) || !confirmed.references.contains(&change.span));
-    let is_confirmed = |name: &str| confirmed.indices.contains(&(checked.computation.unit, name.to_owned()));
-    candidates.extend(definition::changes(input, checked, &arrays, is_confirmed));
+    let is_confirmed = |name: &str| confirmed.subscript_scalars.contains(&(checked.computation.unit, name.to_owned()));
+    candidates.extend(definition::definition_changes(input, checked, &arrays, is_confirmed));
     // One finding is no evidence against the left side if the cause may be a read for which no change is tried.
     let is_tried =
         |read: &ClassifiedRead| change::is_movable(input, read) && !confirmed.references.contains(&read.span);
     if !matches!(failing.as_slice(), [array] if !checked.reads(*array).iter().all(is_tried)) {
-        candidates.extend(change::of_left_side(input, checked));
+        candidates.extend(change::left_side_changes(input, checked));
     }
     candidates
 }

@@ -2,7 +2,7 @@
 
 use camfort_source::Span;
 
-use super::change::{Change, ChangeSite, Slip};
+use super::change::{Change, ChangeSite, Mistake};
 use super::world::{ArrayId, CheckedStatement};
 use crate::computations::{Axis, ClassifiedRead, Coordinate};
 
@@ -17,8 +17,8 @@ pub(super) type Disorder = (usize, bool);
 pub(super) fn disorder(checked: &CheckedStatement<'_>, change: &Change) -> Disorder {
     let ChangeSite::Reference(array) = change.site else { return Disorder::default() };
     let Some(after) = change.changed.reads.get(&array) else { return Disorder::default() };
-    if matches!(change.slip, Slip::Swap | Slip::Variable) {
-        return (unusual_axes(checked, array, change.span, after), false);
+    if matches!(change.mistake, Mistake::Swap | Mistake::Variable) {
+        return (count_unusual_axes(checked, array, change.span, after), false);
     }
     let before = checked.reads(array);
     let is_twin = |read: &ClassifiedRead| {
@@ -31,7 +31,7 @@ pub(super) fn disorder(checked: &CheckedStatement<'_>, change: &Change) -> Disor
     }
     let (upwards, downwards) = count_directions(after);
     let (mut up_in_others, mut down_in_others) = (0, 0);
-    for other_array in others(checked, array) {
+    for other_array in other_arrays(checked, array) {
         let (ascending_count, descending_count) = count_directions(checked.reads(other_array));
         up_in_others += ascending_count;
         down_in_others += descending_count;
@@ -41,13 +41,13 @@ pub(super) fn disorder(checked: &CheckedStatement<'_>, change: &Change) -> Disor
 }
 
 /// Returns the arrays of a computation other than `array`.
-fn others<'j>(checked: &'j CheckedStatement<'_>, array: ArrayId) -> impl Iterator<Item = ArrayId> + 'j {
+fn other_arrays<'j>(checked: &'j CheckedStatement<'_>, array: ArrayId) -> impl Iterator<Item = ArrayId> + 'j {
     (0..checked.computation.arrays.len()).map(ArrayId::Read).filter(move |candidate| *candidate != array)
 }
 
 /// Counts how often a subscript of the reference at `span` uses a different loop variable from the corresponding
 /// subscript of the left side or of another reference.
-fn unusual_axes(checked: &CheckedStatement<'_>, array: ArrayId, span: Span, after: &[ClassifiedRead]) -> usize {
+fn count_unusual_axes(checked: &CheckedStatement<'_>, array: ArrayId, span: Span, after: &[ClassifiedRead]) -> usize {
     let Some(changed) = after.iter().find(|read| read.span == span) else { return 0 };
     let changed_axes = axes_of(changed);
     let count_differences = |other_axes: &[Option<Axis>]| {
@@ -57,7 +57,7 @@ fn unusual_axes(checked: &CheckedStatement<'_>, array: ArrayId, span: Span, afte
             .filter(|(left, right)| left.is_some() && right.is_some() && left != right)
             .count()
     };
-    let other_reads = others(checked, array).flat_map(|other_array| checked.reads(other_array));
+    let other_reads = other_arrays(checked, array).flat_map(|other_array| checked.reads(other_array));
     let compared_reads = other_reads.chain(after.iter().filter(|read| read.span != span));
     compared_reads.map(|read| count_differences(&axes_of(read))).sum::<usize>()
         + count_differences(&checked.computation.left.subscripts)

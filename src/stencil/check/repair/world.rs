@@ -7,9 +7,9 @@ use camfort_solve::Native;
 use camfort_source::{Span, limits};
 use camfort_syntax::StatementId;
 
-use crate::attach::Attached;
+use crate::attach::AttachedSpecification;
 use crate::check::claim;
-use crate::check::conformance::{ArrayReads, violation};
+use crate::check::conformance::{ArrayReads, specification_violation};
 use crate::check::input::CheckInput;
 use crate::check::interpret::interpretations;
 use crate::check::sets::{self, ComparedSets};
@@ -39,7 +39,7 @@ pub(crate) struct CheckedGroup<'s> {
     /// The array's name as spelt in the specification.
     pub name: &'s str,
     /// The specifications that make the claims.
-    pub claims: Vec<&'s Attached>,
+    pub claims: Vec<&'s AttachedSpecification>,
     /// The index of the finding for these claims, which a repair should remove, or `None` if the claims hold.
     pub finding: Option<usize>,
 }
@@ -65,7 +65,7 @@ impl<'s> CheckedStatement<'s> {
             ArrayId::Missing(_) => &[],
             ArrayId::Read(index) => match &self.computation.arrays[index] {
                 Ok(access) => &access.classified,
-                Err(undescribed) if undescribed.classified.is_empty() => undescribed.open_reads(),
+                Err(undescribed) if undescribed.classified.is_empty() => undescribed.partial_reads(),
                 Err(undescribed) => &undescribed.classified,
             },
         }
@@ -78,7 +78,7 @@ impl<'s> CheckedStatement<'s> {
 
     /// Returns whether only a partial description of an array's reads is available, in which the subscripts that cannot
     /// be classified are left unconstrained.
-    pub(crate) fn is_open(&self, array: ArrayId) -> bool {
+    pub(crate) fn is_partly_described(&self, array: ArrayId) -> bool {
         let ArrayId::Read(index) = array else { return false };
         self.computation.arrays[index].as_ref().is_err_and(|undescribed| undescribed.classified.is_empty())
     }
@@ -122,7 +122,7 @@ impl<'s> CheckedStatement<'s> {
     }
 
     /// Returns the arrays whose specifications have a finding.
-    pub(crate) fn failing(&self) -> Vec<ArrayId> {
+    pub(crate) fn failing_arrays(&self) -> Vec<ArrayId> {
         let groups = (0..self.groups.len()).filter(|&group| self.groups[group].finding.is_some());
         groups.map(|group| self.array_of(group)).collect()
     }
@@ -148,29 +148,33 @@ pub(super) fn conforms(input: CheckInput<'_>, checked: &CheckedStatement<'_>, ch
             None if changed.left.is_some() => checked.reads(array),
             None => return group.finding.is_none(),
         };
-        let stays_open = checked.is_open(array) && reads.iter().any(has_any_index);
-        !stays_open && holds(input, left, &group.claims, reads)
+        let stays_open = checked.is_partly_described(array) && reads.iter().any(has_any_index);
+        !stays_open && specifications_hold(input, left, &group.claims, reads)
     })
 }
 
 fn has_any_index(read: &ClassifiedRead) -> bool {
     read.coordinates
         .iter()
-        .any(|coordinate| matches!(coordinate, Coordinate::Absolute(AbsoluteIndex { place: None, .. })))
+        .any(|coordinate| matches!(coordinate, Coordinate::Absolute(AbsoluteIndex { encoded: None, .. })))
 }
 
 /// Returns the spans of the references to an array at which a single repair is worth trying. The candidates are a read
 /// that the specification disallows, or two identical reads that must differ, or all reads if the only fault is a
 /// missing read. The set is empty if one change cannot be enough.
-pub(super) fn suspects(input: CheckInput<'_>, checked: &CheckedStatement<'_>, array: ArrayId) -> BTreeSet<Span> {
+pub(super) fn suspect_references(
+    input: CheckInput<'_>,
+    checked: &CheckedStatement<'_>,
+    array: ArrayId,
+) -> BTreeSet<Span> {
     let reads = checked.reads(array);
-    if checked.is_open(array) {
+    if checked.is_partly_described(array) {
         return reads.iter().filter(|read| has_any_index(read)).map(|read| read.span).collect();
     }
     let mut suspects: BTreeSet<Span> = reads.iter().map(|read| read.span).collect();
     let groups = (0..checked.groups.len()).filter(|&group| checked.array_of(group) == array);
-    let claims: Vec<&Attached> = groups.flat_map(|group| &checked.groups[group].claims).copied().collect();
-    let Some(relation) = relation(input, &checked.computation.left, &claims, reads) else { return suspects };
+    let claims: Vec<&AttachedSpecification> = groups.flat_map(|group| &checked.groups[group].claims).copied().collect();
+    let Some(relation) = relative_reads(input, &checked.computation.left, &claims, reads) else { return suspects };
     // The default loop variable of a dimension depends on all reads, so one mistake can make the others look wrong.
     let axes = |read: &ClassifiedRead| read.coordinates.iter().map(Coordinate::axis).collect::<Vec<_>>();
     let have_same_axes = reads.windows(2).all(|pair| axes(&pair[0]) == axes(&pair[1]));
@@ -181,9 +185,10 @@ pub(super) fn suspects(input: CheckInput<'_>, checked: &CheckedStatement<'_>, ar
     for attached in claims {
         let specification = &attached.specification;
         if specification.approximation != Approximation::AtLeast
-            && let Ok(meaning) = claim::meaning(input, attached, relation.usual.len(), &relation.usual)
+            && let Ok(meaning) =
+                claim::evaluate_region(input, attached, relation.default_dimensions.len(), &relation.default_dimensions)
         {
-            let outside_indices = ComparedSets::new(&relation.reads, &meaning.union).outside();
+            let outside_indices = ComparedSets::new(&relation.reads, &meaning.union).reads_outside();
             let offending_spans: BTreeSet<Span> =
                 outside_indices.into_iter().map(|index| relation.reads[index].span).collect();
             match offending_spans.len() {
@@ -193,7 +198,7 @@ pub(super) fn suspects(input: CheckInput<'_>, checked: &CheckedStatement<'_>, ar
             }
         }
         if specification.read_once {
-            for spans in sets::repeated(reads) {
+            for spans in sets::repeated_references(reads) {
                 if spans.len() > 2 {
                     return BTreeSet::new();
                 }
@@ -205,10 +210,10 @@ pub(super) fn suspects(input: CheckInput<'_>, checked: &CheckedStatement<'_>, ar
 }
 
 /// Measures the reads of an array from the origins that its specifications use.
-fn relation(
+fn relative_reads(
     input: CheckInput<'_>,
     left: &LeftSide,
-    claims: &[&Attached],
+    claims: &[&AttachedSpecification],
     reads: &[ClassifiedRead],
 ) -> Option<RelativeReads> {
     let rank = reads.first()?.coordinates.len();
@@ -219,14 +224,20 @@ fn relation(
 }
 
 /// Whether specifications hold for the given reads of an array.
-fn holds(input: CheckInput<'_>, left: &LeftSide, claims: &[&Attached], reads: &[ClassifiedRead]) -> bool {
-    let Some(relation) = relation(input, left, claims, reads) else { return false };
-    let rank = relation.usual.len();
+fn specifications_hold(
+    input: CheckInput<'_>,
+    left: &LeftSide,
+    claims: &[&AttachedSpecification],
+    reads: &[ClassifiedRead],
+) -> bool {
+    let Some(relation) = relative_reads(input, left, claims, reads) else { return false };
+    let rank = relation.default_dimensions.len();
     claims.iter().all(|attached| {
-        let meaning = claim::meaning(input, attached, rank, &relation.usual);
+        let meaning = claim::evaluate_region(input, attached, rank, &relation.default_dimensions);
         meaning.is_ok_and(|meaning| {
             let array_reads = ArrayReads::from(&relation);
-            violation(array_reads, &attached.specification, &meaning.union, &mut Native::default()).is_none()
+            specification_violation(array_reads, &attached.specification, &meaning.union, &mut Native::default())
+                .is_none()
         })
     })
 }

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use camfort_semantics::flow::assignment_of;
 use camfort_semantics::names::Resolved;
 use camfort_semantics::values::ArrayKey;
-use camfort_syntax::forms::Shifted;
+use camfort_syntax::forms::ShiftedExpression;
 use camfort_syntax::visit::{walk_expressions, walk_references};
 use camfort_syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Name, Reference, StatementId, Tree};
 use rustc_hash::FxHashSet;
@@ -24,16 +24,16 @@ use crate::indices::IndexAtom;
 const MAX_COMPONENTS: u64 = 4;
 
 /// Distinguishes the grid dimensions of a file's arrays from the dimensions that number components.
-pub(crate) struct Grids<'t> {
+pub(crate) struct GridDimensions<'t> {
     tree: &'t Tree,
     resolved: &'t Resolved,
     /// The result of `shifted_dimensions`, computed on first use.
     shifted: OnceCell<FxHashSet<(Name, usize)>>,
 }
 
-impl<'t> Grids<'t> {
+impl<'t> GridDimensions<'t> {
     pub(crate) fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
-        Grids { tree, resolved, shifted: OnceCell::new() }
+        GridDimensions { tree, resolved, shifted: OnceCell::new() }
     }
 
     /// Returns whether the file indexes a dimension with an offset, as in `a(i+1)` or `a(1:n-1)`.
@@ -58,7 +58,7 @@ impl<'t> Grids<'t> {
     }
 
     /// Returns the dimensions of the left side (from 0) that some array of a computation shows to be on the grid.
-    fn rows<'r>(
+    fn grid_dimensions<'r>(
         &self,
         left: &LeftSide,
         reads: impl Iterator<Item = (&'r ArrayKey, &'r ClassifiedRead)>,
@@ -80,7 +80,7 @@ impl<'t> Grids<'t> {
     }
 
     /// Returns whether the subscript of a read has an index list, a point or one of the `rows` as its origin.
-    fn is_position(
+    fn has_grid_origin(
         &self,
         left: &LeftSide,
         rows: &BTreeSet<usize>,
@@ -88,7 +88,7 @@ impl<'t> Grids<'t> {
         read: &ClassifiedRead,
         dimension: usize,
     ) -> bool {
-        let Some(index) = read.based(dimension) else { return false };
+        let Some(index) = read.based_index(dimension) else { return false };
         if index.kind != BaseKind::Row {
             return true;
         }
@@ -114,13 +114,13 @@ fn shifted_dimensions(tree: &Tree) -> FxHashSet<(Name, usize)> {
     for statement in &tree.statements {
         let Some((target, value, _)) = assignment_of(&statement.kind) else { continue };
         let scalar = target.as_name().map(|scalar| scalar.name);
-        scalars.extend(scalar.filter(|_| is_shifted(value) && Shifted::new(value).name != scalar));
+        scalars.extend(scalar.filter(|_| is_shifted(value) && ShiftedExpression::new(value).name != scalar));
         let has_offset = |item: &Argument| {
             if let ArgumentValue::Section(section) = &item.value {
                 return section.lower.iter().chain(&section.upper).any(|bound| is_shifted(bound));
             }
             item.expression().is_some_and(|index| {
-                is_shifted(index) || Shifted::new(index).name.is_some_and(|name| scalars.contains(&name))
+                is_shifted(index) || ShiftedExpression::new(index).name.is_some_and(|name| scalars.contains(&name))
             })
         };
         walk_references(&tree.names, &statement.kind, &mut |reference, _| {
@@ -136,17 +136,17 @@ fn shifted_dimensions(tree: &Tree) -> FxHashSet<(Name, usize)> {
 
 fn is_shifted(expression: &Expression) -> bool {
     matches!(expression.kind, ExpressionKind::Binary(_))
-        && matches!(Shifted::new(expression), Shifted { base: Some(_), offset, .. } if offset != 0)
+        && matches!(ShiftedExpression::new(expression), ShiftedExpression { base: Some(_), offset, .. } if offset != 0)
 }
 
 /// Returns whether a statement is an assignment that has an expression such as `i+1`, or numbers as subscripts on both
 /// sides. Code without such a statement reads no neighbour of an origin.
 pub(crate) fn may_have_offset(tree: &Tree, statement: StatementId) -> bool {
-    let kind = tree.statements[statement].kind.executed();
+    let kind = tree.statements[statement].kind.executed_statement();
     let Some((target, ..)) = assignment_of(kind) else { return false };
     let has_number = |reference: &Reference| {
         let items = reference.parts.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items);
-        items.filter_map(Argument::expression).any(|index| Shifted::new(index).base.is_none())
+        items.filter_map(Argument::expression).any(|index| ShiftedExpression::new(index).base.is_none())
     };
     let (assigns_row, mut has_offset) = (has_number(target), false);
     walk_expressions(&tree.names, kind, &mut |part| {
@@ -160,11 +160,11 @@ pub(crate) fn may_have_offset(tree: &Tree, statement: StatementId) -> bool {
 pub(crate) struct Origins<'u, 't> {
     unit: &'u UnitContext<'t>,
     bases: Bases<'u, 't>,
-    grids: &'u Grids<'u>,
+    grids: &'u GridDimensions<'u>,
 }
 
 impl<'u, 't> Origins<'u, 't> {
-    pub(in crate::computations) fn new(unit: &'u UnitContext<'t>, grids: &'u Grids<'u>) -> Self {
+    pub(in crate::computations) fn new(unit: &'u UnitContext<'t>, grids: &'u GridDimensions<'u>) -> Self {
         Origins { unit, bases: Bases::new(unit), grids }
     }
 
@@ -180,7 +180,7 @@ impl<'u, 't> Origins<'u, 't> {
         if let (Some(left_reference), [target]) = (&mut left.written, root.written.as_slice()) {
             let (read, position) = (Rc::clone(target), root.position);
             let target = Contribution { read, position, distance: Rc::default(), is_passed_to_unknown: false };
-            let bases = self.bases.subscripts(position, &target);
+            let bases = self.bases.subscript_bases(position, &target);
             left_reference.subscripts.iter_mut().zip(bases).for_each(|(subscript, base)| subscript.based = base);
         }
         for (array_index, (default_description, (_, contributions))) in arrays.iter().zip(by_array).enumerate() {
@@ -189,23 +189,23 @@ impl<'u, 't> Origins<'u, 't> {
             if !has_one_rank || default_description.as_ref().is_err_and(|undescribed| hides_reads(undescribed.reason)) {
                 continue;
             }
-            let reads = self.bases.reads(root.position, contributions);
+            let reads = self.bases.classify_reads(root.position, contributions);
             let Some(reads) = reads.filter(|reads| !reads.is_empty()) else { continue };
             interpretations.insert(array_index, Interpretations { plain: default_description.clone(), reads });
         }
         let reads = interpretations
             .iter()
             .flat_map(|(&array_index, candidates)| std::iter::repeat(&by_array[array_index].0).zip(&candidates.reads));
-        let rows = self.grids.rows(left, reads);
+        let rows = self.grids.grid_dimensions(left, reads);
         let mut measured: Vec<(usize, ArrayAccess)> = Vec::new();
         for (&array_index, possible) in &*interpretations {
             let (array, reads) = (&by_array[array_index].0, &possible.reads);
             let is_grid =
-                |dimension| reads.iter().any(|read| self.grids.is_position(left, &rows, array, read, dimension));
+                |dimension| reads.iter().any(|read| self.grids.has_grid_origin(left, &rows, array, read, dimension));
             let chosen: Vec<_> = (0..possible.rank())
-                .map(|dimension| Interpretation { offsets: is_grid(dimension), names: false })
+                .map(|dimension| Interpretation { uses_offsets: is_grid(dimension), uses_names: false })
                 .collect();
-            if chosen.iter().any(|interpretation| interpretation.offsets) {
+            if chosen.iter().any(|interpretation| interpretation.uses_offsets) {
                 measured.extend(possible.describe(left, &chosen).ok().map(|access| (array_index, access)));
             }
         }

@@ -2,17 +2,17 @@
 
 use std::cell::OnceCell;
 
-use camfort_semantics::flow::{DefinitionKind, FlowPosition, SsaValue, canonical};
+use camfort_semantics::flow::{DefinitionKind, FlowPosition, SsaValue, canonical_symbol};
 use camfort_semantics::names::{SymbolId, SymbolKind};
 use camfort_source::{Span, limits};
-use camfort_syntax::forms::Shifted;
+use camfort_syntax::forms::ShiftedExpression;
 use camfort_syntax::visit::{walk_expressions, walk_references};
 use camfort_syntax::{ArgumentValue, DoControl, Expression, Name, StatementKind};
 use rustc_hash::FxHashSet;
 
 use super::{BaseKind, BasedIndex};
 use crate::computations::contribution::Contribution;
-use crate::computations::coordinate::{ClassifiedRead, Coordinate, classify_with, coordinates};
+use crate::computations::coordinate::{ClassifiedRead, Coordinate, classify_subscript, classify_with_fallback};
 use crate::computations::subscript::{Subscript, SubscriptKind};
 use crate::computations::unit::UnitContext;
 use crate::indices::{Index, IndexAtom, IndexSum, ValueContext};
@@ -32,24 +32,28 @@ struct ScalarUse {
 pub(super) struct Bases<'u, 't> {
     unit: &'u UnitContext<'t>,
     /// The names in the bounds of arrays, loops and sections.
-    bounds: OnceCell<FxHashSet<Name>>,
+    names_in_bounds: OnceCell<FxHashSet<Name>>,
 }
 
 impl<'u, 't> Bases<'u, 't> {
     pub(super) fn new(unit: &'u UnitContext<'t>) -> Self {
-        Bases { unit, bounds: OnceCell::new() }
+        Bases { unit, names_in_bounds: OnceCell::new() }
     }
 
     /// Classifies the reads of one array, with the bases of their subscripts. Returns `None` if no subscript has a
     /// base, or if a subscript cannot be classified.
-    pub(super) fn reads(&self, root: FlowPosition, contributions: &[&Contribution]) -> Option<Vec<ClassifiedRead>> {
-        let bases: Vec<_> = contributions.iter().map(|contribution| self.subscripts(root, contribution)).collect();
+    pub(super) fn classify_reads(
+        &self,
+        root: FlowPosition,
+        contributions: &[&Contribution],
+    ) -> Option<Vec<ClassifiedRead>> {
+        let bases: Vec<_> = contributions.iter().map(|contribution| self.subscript_bases(root, contribution)).collect();
         bases.iter().flatten().flatten().next()?;
         let mut reads = Vec::with_capacity(contributions.len());
         for (contribution, bases) in contributions.iter().zip(bases) {
             let first = reads.len();
             let mut fallback = |dimension: usize| bases[dimension].as_ref().map(BasedIndex::absolute);
-            classify_with(&self.unit.values, root, contribution, &mut reads, &mut fallback).ok()?;
+            classify_with_fallback(&self.unit.values, root, contribution, &mut reads, &mut fallback).ok()?;
             for read in &mut reads[first..] {
                 read.subscripts.iter_mut().zip(&bases).for_each(|(subscript, base)| subscript.based.clone_from(base));
             }
@@ -58,36 +62,44 @@ impl<'u, 't> Bases<'u, 't> {
     }
 
     /// Returns the base of each subscript of a reference, if the base still has the same value at the root.
-    pub(super) fn subscripts(&self, root: FlowPosition, reference: &Contribution) -> Vec<Option<BasedIndex>> {
-        reference.read.subscripts.iter().map(|subscript| self.subscript(root, reference, subscript)).collect()
+    pub(super) fn subscript_bases(&self, root: FlowPosition, reference: &Contribution) -> Vec<Option<BasedIndex>> {
+        reference.read.subscripts.iter().map(|subscript| self.subscript_base(root, reference, subscript)).collect()
     }
 
-    fn subscript(&self, root: FlowPosition, reference: &Contribution, subscript: &Subscript) -> Option<BasedIndex> {
+    fn subscript_base(
+        &self,
+        root: FlowPosition,
+        reference: &Contribution,
+        subscript: &Subscript,
+    ) -> Option<BasedIndex> {
         let (values, position) = (&self.unit.values, reference.position);
         let SubscriptKind::Index(indices) = &subscript.kind else { return None };
-        let is_counted =
-            |index: &Index| index.is_linear() && index.variables().any(|symbol| values.is_counted(position, symbol));
+        let is_counted = |index: &Index| {
+            index.is_linear() && index.variables().any(|symbol| values.is_loop_counter(position, symbol))
+        };
         if indices.iter().all(is_counted) || indices.iter().any(|index| index.inside.runs_over) {
             return None;
         }
         // A name in an inlined function belongs to another scope.
-        let written_scalar = subscript.scalar.filter(|_| reference.read.ordinal == 0);
-        let written_scalar = written_scalar.and_then(|(name, offset)| self.named(position, name, offset));
-        let Ok(possible) = coordinates(values, root, position, &reference.distance, subscript) else {
-            let scalar =
-                written_scalar.or_else(|| self.passed(position, indices).filter(|_| reference.read.ordinal != 0))?;
-            let source = self.source(root, scalar).filter(|_| reference.distance.is_empty())?;
-            return self.is_listed(source).then(|| self.variable(BaseKind::List, source, subscript.span));
+        let written_scalar = subscript.name_with_offset.filter(|_| reference.read.ordinal == 0);
+        let written_scalar = written_scalar.and_then(|(name, offset)| self.scalar_use(position, name, offset));
+        let Ok(possible) = classify_subscript(values, root, position, &reference.distance, subscript) else {
+            let scalar = written_scalar
+                .or_else(|| self.passed_scalar(position, indices).filter(|_| reference.read.ordinal != 0))?;
+            let source = self.trace_to_source(root, scalar).filter(|_| reference.distance.is_empty())?;
+            return self.is_set_in_loop(source).then(|| self.based_index(BaseKind::List, source, subscript.span));
         };
-        let ([index], Some(Coordinate::Absolute(_))) = (indices.as_slice(), possible.first()) else { return None };
+        let ([index], Some(Coordinate::Absolute(_))) = (indices.as_slice(), possible.first_interior()) else {
+            return None;
+        };
         let mut symbols = index.variables().chain(index.inside.arrays.iter().copied());
         let is_in_loop = values.common_loop(root, position).is_some();
         if !is_in_loop && !symbols.all(|symbol| self.is_unchanged(symbol, position, root)) {
             return None;
         }
-        let source = as_scalar(position, &index.form).and_then(|scalar| self.source(root, scalar));
+        let source = as_scalar(position, &index.form).and_then(|scalar| self.trace_to_source(root, scalar));
         if let Some(source) = source.filter(|source| self.is_point(source.symbol)) {
-            return Some(self.variable(BaseKind::Point, source, subscript.span));
+            return Some(self.based_index(BaseKind::Point, source, subscript.span));
         }
         // In a specification, only the name of a constant stands for a number.
         let is_constant = |symbol| matches!(values.resolved.symbol(symbol).kind, SymbolKind::Parameter(_));
@@ -101,13 +113,13 @@ impl<'u, 't> Bases<'u, 't> {
         })
     }
 
-    fn named(&self, position: FlowPosition, name: Name, offset: i64) -> Option<ScalarUse> {
+    fn scalar_use(&self, position: FlowPosition, name: Name, offset: i64) -> Option<ScalarUse> {
         let ValueContext { resolved, flow, .. } = self.unit.values;
-        let symbol = canonical(resolved, resolved.symbol_at(flow.statements[position], name)?);
+        let symbol = canonical_symbol(resolved, resolved.symbol_at(flow.statements[position], name)?);
         Some(ScalarUse { position, symbol, offset })
     }
 
-    fn variable(&self, kind: BaseKind, ScalarUse { symbol, offset, .. }: ScalarUse, span: Span) -> BasedIndex {
+    fn based_index(&self, kind: BaseKind, ScalarUse { symbol, offset, .. }: ScalarUse, span: Span) -> BasedIndex {
         let form = IndexSum::atom(IndexAtom::Variable(symbol)).with_constant(offset);
         BasedIndex { kind, name: Some(self.spelling(symbol, span)), form, offset }
     }
@@ -121,7 +133,7 @@ impl<'u, 't> Bases<'u, 't> {
     }
 
     /// Expresses a subscript inside a callee by one of the scalars in the call.
-    fn passed(&self, position: FlowPosition, indices: &[Index]) -> Option<ScalarUse> {
+    fn passed_scalar(&self, position: FlowPosition, indices: &[Index]) -> Option<ScalarUse> {
         let ([index], values) = (indices, &self.unit.values) else { return None };
         let effects = &values.flow.effects;
         let matching = |use_index: usize| {
@@ -133,10 +145,10 @@ impl<'u, 't> Bases<'u, 't> {
     }
 
     /// Follows assignments such as `ip = i + 1` back to the first scalar that still has its value at the root.
-    fn source(&self, root: FlowPosition, mut scalar: ScalarUse) -> Option<ScalarUse> {
+    fn trace_to_source(&self, root: FlowPosition, mut scalar: ScalarUse) -> Option<ScalarUse> {
         let is_current = |scalar: &ScalarUse| self.is_unchanged(scalar.symbol, scalar.position, root);
         let mut copies = 0;
-        while let Some(earlier) = self.copied(scalar).filter(is_current)
+        while let Some(earlier) = self.substitute_copy(scalar).filter(is_current)
             && !limits::exceeds!(copies, MAX_COPIES)
         {
             (scalar, copies) = (earlier, copies + 1);
@@ -145,15 +157,15 @@ impl<'u, 't> Bases<'u, 't> {
     }
 
     /// Rewrites `ip` as `i + 1`, if `ip = i + 1` is the only definition that reaches it.
-    fn copied(&self, scalar: ScalarUse) -> Option<ScalarUse> {
+    fn substitute_copy(&self, scalar: ScalarUse) -> Option<ScalarUse> {
         let values = &self.unit.values;
-        let value = values.flow.values.of_use[self.use_index(scalar.symbol, scalar.position)?]?;
+        let value = values.flow.values.value_by_use[self.use_index(scalar.symbol, scalar.position)?]?;
         let SsaValue::Defined(definition) = values.flow.values.all[value] else { return None };
         let definition = values.flow.effects.definitions[definition];
         let (_, right) =
-            values.assignment(definition.position).filter(|_| definition.kind == DefinitionKind::Assigned)?;
-        let Shifted { name, offset, .. } = Shifted::new(right);
-        let earlier = self.named(definition.position, name?, offset.checked_add(scalar.offset)?)?;
+            values.assignment(definition.position).filter(|_| definition.kind == DefinitionKind::Assignment)?;
+        let ShiftedExpression { name, offset, .. } = ShiftedExpression::new(right);
+        let earlier = self.scalar_use(definition.position, name?, offset.checked_add(scalar.offset)?)?;
         values.is_integer(earlier.symbol).then_some(earlier)
     }
 
@@ -173,9 +185,9 @@ impl<'u, 't> Bases<'u, 't> {
         let change = effects.changes.get(effects.changes.partition_point(|&change| change < (symbol, from)));
         let call = effects.calls.get(effects.calls.partition_point(|&call| call < from));
         let is_shared = declared.in_common || !self.is_local(symbol) || values.changed_by_internal.contains(&symbol);
-        let has_aliases = declared.equivalenced || declared.is_pointer || declared.is_target || declared.is_volatile;
+        let has_aliases = declared.is_equivalenced || declared.is_pointer || declared.is_target || declared.is_volatile;
         // A definition after the root may reach it through an inner loop.
-        let value = |position| self.use_index(symbol, position).map(|index| values.flow.values.of_use[index]);
+        let value = |position| self.use_index(symbol, position).map(|index| values.flow.values.value_by_use[index]);
         from < root
             && !has_aliases
             && change.is_none_or(|&change| change >= (symbol, root))
@@ -188,15 +200,15 @@ impl<'u, 't> Bases<'u, 't> {
     }
 
     /// Returns whether a loop around a use sets the scalar. The variable of a finished DO loop does not count.
-    fn is_listed(&self, ScalarUse { position, symbol, .. }: ScalarUse) -> bool {
+    fn is_set_in_loop(&self, ScalarUse { position, symbol, .. }: ScalarUse) -> bool {
         let values = &self.unit.values;
         let Some(use_number) = self.use_index(symbol, position).filter(|_| values.is_integer(symbol)) else {
             return false;
         };
-        values.definitions_of(use_number).iter().any(|reaching| {
+        values.reaching_definitions(use_number).iter().any(|reaching| {
             let definition = values.flow.effects.definitions[reaching.definition];
             let statement = &values.tree.statements[values.flow.statements[definition.position]];
-            (definition.kills || definition.kind == DefinitionKind::Assigned)
+            (definition.kills || definition.kind == DefinitionKind::Assignment)
                 && !matches!(statement.kind, StatementKind::Do { .. })
                 && values.common_loop(position, definition.position).is_some()
         })
@@ -208,7 +220,7 @@ impl<'u, 't> Bases<'u, 't> {
             && self.is_local(symbol)
             && values.is_integer(symbol)
             && !values.changes_in_unit(symbol)
-            && !self.bounds.get_or_init(|| names_in_bounds(values)).contains(&declared.name)
+            && !self.names_in_bounds.get_or_init(|| names_in_bounds(values)).contains(&declared.name)
     }
 }
 
@@ -221,14 +233,14 @@ fn as_scalar(position: FlowPosition, form: &IndexSum) -> Option<ScalarUse> {
 fn names_in_bounds(values: &ValueContext<'_>) -> FxHashSet<Name> {
     use StatementKind::{Allocate, AttributeStatement, Do, ForallConstruct, TypeDeclaration};
     let (tree, mut names) = (values.tree, FxHashSet::default());
-    for kind in values.flow.statements.iter().map(|&id| tree.statements[id].kind.executed()) {
+    for kind in values.flow.statements.iter().map(|&id| tree.statements[id].kind.executed_statement()) {
         let is_concurrent = matches!(kind, ForallConstruct(_) | Do { control: DoControl::Concurrent(_), .. });
         if is_concurrent || matches!(kind, TypeDeclaration(_) | AttributeStatement { .. } | Allocate { .. }) {
-            walk_expressions(&tree.names, kind, &mut |part| names.extend(Shifted::new(part).name));
+            walk_expressions(&tree.names, kind, &mut |part| names.extend(ShiftedExpression::new(part).name));
             continue;
         }
         let mut add_range = |ends: [Option<&Expression>; 2]| {
-            let [lower, upper] = ends.map(|end| end.and_then(|end| Shifted::new(end).name));
+            let [lower, upper] = ends.map(|end| end.and_then(|end| ShiftedExpression::new(end).name));
             names.extend(lower.into_iter().chain(upper).filter(|_| lower != upper));
         };
         if let Do { control: DoControl::Counted { lower, upper, .. }, .. } = kind {

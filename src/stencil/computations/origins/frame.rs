@@ -5,9 +5,9 @@ use camfort_math::region::{DecodedIndex, Direction};
 use camfort_source::Span;
 
 use super::{BaseKind, BasedIndex};
-use crate::computations::coordinate::fixed_place;
+use crate::computations::coordinate::encode_fixed_index;
 use crate::computations::{
-    AbsoluteIndex, ArrayAccess, ClassifiedRead, Coordinate, LeftSide, Reason, RelativeReads, Undescribed, relate,
+    AbsoluteIndex, ArrayAccess, ClassifiedRead, Coordinate, LeftSide, Reason, RelativeReads, UndescribedArray, relate,
 };
 use crate::spec::ComputationKind;
 
@@ -15,16 +15,16 @@ use crate::spec::ComputationKind;
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Interpretation {
     /// Whether they are offsets, if they have an origin. Those that have none then keep their names.
-    pub offsets: bool,
+    pub uses_offsets: bool,
     /// Whether a fixed index such as `m-1` is distinguished by its name.
-    pub names: bool,
+    pub uses_names: bool,
 }
 
 /// The data from which the reads of one array can be described under any interpretation.
 #[derive(Clone, Debug)]
 pub struct Interpretations {
     /// The description in which only DO variables and sections are origins.
-    pub(super) plain: Result<ArrayAccess, Undescribed>,
+    pub(super) plain: Result<ArrayAccess, UndescribedArray>,
     /// The reads, with the bases of their subscripts. There is at least one, and all have the same rank.
     pub(super) reads: Vec<ClassifiedRead>,
 }
@@ -40,21 +40,25 @@ impl Interpretations {
     /// # Errors
     ///
     /// The reason why no specification can describe the reads in this way.
-    pub fn describe(&self, left: &LeftSide, chosen: &[Interpretation]) -> Result<ArrayAccess, Undescribed> {
+    pub fn describe(&self, left: &LeftSide, chosen: &[Interpretation]) -> Result<ArrayAccess, UndescribedArray> {
         let is_applicable = |(dimension, interpretation): (usize, &Interpretation)| {
-            interpretation.names || interpretation.offsets && has_origin(left, &self.reads, dimension)
+            interpretation.uses_names || interpretation.uses_offsets && has_origin(left, &self.reads, dimension)
         };
         if !chosen.iter().enumerate().any(is_applicable) {
             return self.plain.clone();
         }
         let (array, spelling) = match &self.plain {
-            Ok(ArrayAccess { array, spelling, .. }) | Err(Undescribed { array, spelling, .. }) => (array, spelling),
+            Ok(ArrayAccess { array, spelling, .. }) | Err(UndescribedArray { array, spelling, .. }) => {
+                (array, spelling)
+            }
         };
         let (array, spelling, classified) = (array.clone(), spelling.clone(), self.reads.clone());
         match relate_to_origins(left, &classified, chosen) {
             Ok(relation) => Ok(ArrayAccess::new(array, spelling, relation, classified)),
             Err((Reason::LoopVaryingIndex, _)) => self.plain.clone(),
-            Err((reason, span)) => Err(Undescribed { classified, ..Undescribed::new(array, spelling, reason, span) }),
+            Err((reason, span)) => {
+                Err(UndescribedArray { classified, ..UndescribedArray::new(array, spelling, reason, span) })
+            }
         }
     }
 }
@@ -73,7 +77,7 @@ pub fn relate_to_origins(
         return Err((Reason::InconsistentInductionVariables, mismatched_read.span));
     }
     let measured: Vec<usize> = (0..chosen.len())
-        .filter(|&dimension| chosen[dimension].offsets && has_origin(left, reads, dimension))
+        .filter(|&dimension| chosen[dimension].uses_offsets && has_origin(left, reads, dimension))
         .collect();
     let mut left = left.clone();
     let assigns_point = left.bases().any(|(_, index)| index.kind != BaseKind::Row);
@@ -87,27 +91,27 @@ pub fn relate_to_origins(
     let mut adjusted_reads = reads.to_vec();
     for (dimension, interpretation) in chosen.iter().enumerate() {
         if measured.contains(&dimension) {
-            measure(&left, &mut adjusted_reads, dimension, has_default)?;
+            convert_to_offsets(&left, &mut adjusted_reads, dimension, has_default)?;
             continue;
         }
         for read in &mut adjusted_reads {
-            if read.based(dimension).is_some_and(|index| index.kind == BaseKind::List) {
+            if read.based_index(dimension).is_some_and(|index| index.kind == BaseKind::List) {
                 return Err((Reason::LoopVaryingIndex, read.subscripts[dimension].span));
             }
-            if interpretation.names {
-                name_index(read, dimension);
+            if interpretation.uses_names {
+                identify_by_name(read, dimension);
             }
         }
     }
     let mut relation = relate(&left, &adjusted_reads, false)?;
     for dimension in measured.into_iter().filter(|_| has_default && left.kind == ComputationKind::Stencil) {
-        relation.usual[dimension] = Some(dimension + 1);
+        relation.default_dimensions[dimension] = Some(dimension + 1);
     }
     Ok(relation)
 }
 
 /// Replaces the subscripts in one dimension with their offsets. A subscript without an origin stays a fixed index.
-fn measure(
+fn convert_to_offsets(
     left: &LeftSide,
     reads: &mut [ClassifiedRead],
     dimension: usize,
@@ -116,12 +120,12 @@ fn measure(
     let follows_left = follows_left(left, reads, dimension);
     let mut free: Option<BasedIndex> = None;
     for read in reads {
-        let Some(index) = read.based(dimension) else { continue };
+        let Some(index) = read.based_index(dimension) else { continue };
         let (direction, offset) = match origin_on_left(left, read, dimension) {
             Some((left_dimension, offset)) if left_dimension == dimension && has_default => (Direction::Usual, offset),
             Some((left_dimension, offset)) => (Direction::Along(left_dimension + 1), offset),
             None if index.kind == BaseKind::Row || index.kind == BaseKind::Point && follows_left => {
-                name_index(read, dimension);
+                identify_by_name(read, dimension);
                 continue;
             }
             None if index.distance_from(free.get_or_insert_with(|| index.clone())).is_none() => {
@@ -130,29 +134,29 @@ fn measure(
             None if left.kind == ComputationKind::Access => (Direction::Usual, index.offset),
             None => (Direction::Free, index.offset),
         };
-        let code = DecodedIndex::Offset(direction, offset).code().ok_or((Reason::NonNeighbourIndex, read.span))?;
+        let code = DecodedIndex::Offset(direction, offset).encode().ok_or((Reason::NonNeighbourIndex, read.span))?;
         read.coordinates[dimension] =
-            Coordinate::Absolute(AbsoluteIndex { form: index.form.clone(), place: Some(code) });
+            Coordinate::Absolute(AbsoluteIndex { form: index.form.clone(), encoded: Some(code) });
         read.subscripts[dimension].constant_name = None;
     }
     Ok(())
 }
 
 /// Identifies a fixed index by its text, such as `m-1`, if its base has a name.
-fn name_index(read: &mut ClassifiedRead, dimension: usize) {
-    let Some(index) = read.based(dimension).filter(|index| index.name.is_some()) else { return };
+fn identify_by_name(read: &mut ClassifiedRead, dimension: usize) {
+    let Some(index) = read.based_index(dimension).filter(|index| index.name.is_some()) else { return };
     let text = index.text();
-    let code = Some(fixed_place(&index.form, text.as_deref()));
-    read.coordinates[dimension] = Coordinate::Absolute(AbsoluteIndex { form: index.form.clone(), place: code });
+    let code = Some(encode_fixed_index(&index.form, text.as_deref()));
+    read.coordinates[dimension] = Coordinate::Absolute(AbsoluteIndex { form: index.form.clone(), encoded: code });
     read.subscripts[dimension].constant_name = text.map(Box::from);
 }
 
 /// Returns whether some read has an origin in a dimension, and no read has a DO variable or a section there.
 fn has_origin(left: &LeftSide, reads: &[ClassifiedRead], dimension: usize) -> bool {
     let is_one_index = |read: &ClassifiedRead| {
-        matches!(read.coordinates[dimension], Coordinate::Absolute(AbsoluteIndex { place: Some(_), .. }))
+        matches!(read.coordinates[dimension], Coordinate::Absolute(AbsoluteIndex { encoded: Some(_), .. }))
     };
-    let is_free = |read: &ClassifiedRead| read.based(dimension).is_some_and(|index| index.kind != BaseKind::Row);
+    let is_free = |read: &ClassifiedRead| read.based_index(dimension).is_some_and(|index| index.kind != BaseKind::Row);
     reads.iter().all(is_one_index) && (reads.iter().any(is_free) || follows_left(left, reads, dimension))
 }
 
@@ -163,10 +167,10 @@ fn follows_left(left: &LeftSide, reads: &[ClassifiedRead], dimension: usize) -> 
 /// Returns the dimension of the left side (from 0) that has the same base as a subscript, and the offset from it. Of
 /// several such dimensions, the nearest one is chosen.
 pub(super) fn origin_on_left(left: &LeftSide, read: &ClassifiedRead, dimension: usize) -> Option<(usize, i64)> {
-    let index = read.based(dimension)?;
+    let index = read.based_index(dimension)?;
     // In `d(j,1) = f(j,2,3)`, the row belongs to the 2 alone.
     let is_taken = |left_dimension: usize| {
-        left_dimension != dimension && index.form.as_constant().is_some() && read.based(left_dimension).is_some()
+        left_dimension != dimension && index.form.as_constant().is_some() && read.based_index(left_dimension).is_some()
     };
     let origins = left.bases().filter(|&(left_dimension, _)| !is_taken(left_dimension));
     let offsets = origins.filter_map(|(left_dimension, origin)| Some((left_dimension, index.distance_from(origin)?)));

@@ -9,11 +9,11 @@ mod choice;
 mod classify;
 mod frame;
 
-pub(super) use choice::{Grids, Origins, may_have_offset};
+pub(super) use choice::{GridDimensions, Origins, may_have_offset};
 pub use frame::{Interpretation, Interpretations, relate_to_origins};
 
 use super::AbsoluteIndex;
-use super::coordinate::fixed_place;
+use super::coordinate::encode_fixed_index;
 use crate::indices::IndexSum;
 use crate::spec::shifted_name;
 
@@ -61,7 +61,7 @@ impl BasedIndex {
 
     /// Returns the subscript as a fixed index whose name is not considered.
     pub fn absolute(&self) -> AbsoluteIndex {
-        AbsoluteIndex { form: self.form.clone(), place: Some(fixed_place(&self.form, None)) }
+        AbsoluteIndex { form: self.form.clone(), encoded: Some(encode_fixed_index(&self.form, None)) }
     }
 
     /// Returns the distance from an index with the same base. The value of a named constant may differ between builds,

@@ -24,7 +24,7 @@ impl Distances {
         Distances { all: vec![Rc::from([])], ids: FxHashMap::default(), sums: FxHashMap::default() }
     }
 
-    pub(super) fn id(&mut self, distance: &[(LoopId, Option<i64>)]) -> DistanceId {
+    pub(super) fn intern(&mut self, distance: &[(LoopId, Option<i64>)]) -> DistanceId {
         if distance.is_empty() {
             return 0;
         }
@@ -50,7 +50,7 @@ impl Distances {
             return cached_sum;
         }
         let sum = add(&self.all[left as usize], &self.all[right as usize]);
-        let id = self.id(&sum);
+        let id = self.intern(&sum);
         self.sums.insert((left, right), id);
         id
     }

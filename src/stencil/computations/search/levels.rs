@@ -11,24 +11,24 @@ pub(super) type PathLevels = Option<Rc<FixedBitSet>>;
 /// The reasons why the search below a statement is incomplete. Each reason is an ancestor on the search path,
 /// identified by its level.
 #[derive(Clone, Default)]
-pub(super) struct LeftOut {
+pub(super) struct Pruning {
     /// The path levels of the ancestors whose variable had an earlier value that the search skipped.
-    pub(super) history: PathLevels,
+    pub(super) earlier_values: PathLevels,
     /// The path levels of the ancestors to which a data-flow cycle leads back.
     pub(super) cycles: PathLevels,
 }
 
-impl LeftOut {
+impl Pruning {
     /// Returns the depth on the search path of the deepest ancestor that made the search incomplete, or `None` if the
     /// search is complete.
-    pub(super) fn deepest(&self) -> Option<usize> {
+    pub(super) fn deepest_ancestor(&self) -> Option<usize> {
         let deepest = |levels: &PathLevels| levels.as_ref().and_then(|levels| levels.maximum());
-        deepest(&self.history).max(deepest(&self.cycles))
+        deepest(&self.earlier_values).max(deepest(&self.cycles))
     }
 
     /// Adds the reasons why the search below another statement is incomplete.
-    pub(super) fn join(&mut self, other: &LeftOut) {
-        join(&mut self.history, &other.history);
+    pub(super) fn join(&mut self, other: &Pruning) {
+        join(&mut self.earlier_values, &other.earlier_values);
         join(&mut self.cycles, &other.cycles);
     }
 }

@@ -32,7 +32,7 @@ mod tests;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use camfort_semantics::flow::{FlowPosition, LoopId, VariableId, scalar_of};
+use camfort_semantics::flow::{FlowPosition, LoopId, VariableId, scalar_variable};
 use camfort_semantics::values::ArrayKey;
 use camfort_source::{Span, limits};
 use oxc_index::{IndexVec, index_vec};
@@ -42,13 +42,13 @@ use rustc_hash::FxHashMap;
 
 use super::called::{SubroutineCall, passed_reads};
 use super::contribution::{Contribution, Root, SharedDistance};
-use super::reads::references;
+use super::reads::assignment_references;
 use super::subscript::ArrayReference;
 use super::unit::UnitContext;
 use distances::{DistanceId, Distances};
-use levels::{LeftOut, insert};
+use levels::{Pruning, insert};
 use node::{FlowNode, FlowNodeId, Nodes};
-use reaching::{Hop, Inflow, reaching};
+use reaching::{FlowEdge, Inflow, reaching_definitions};
 use state::{DISTANCES, PathStep, SearchState};
 
 /// The maximum number of statements that the search visits in one program unit. Once it is reached, the search for a
@@ -59,7 +59,7 @@ const HOPS: usize = 16 * VISITS;
 /// The maximum number of reaching definitions computed per unit. Computing one is slower than examining it.
 const FOUND: usize = 1 << 21;
 /// The maximum number of cached reaching definitions. Further ones are recomputed each time.
-const REMEMBERED: usize = 1 << 18;
+const MAX_CACHED_DEFINITIONS: usize = 1 << 18;
 
 /// The search for the array reads that flow to each assignment of a unit, with cached results for the visited
 /// statements.
@@ -67,37 +67,37 @@ pub(super) struct FlowSearch<'a, 't> {
     unit: &'a UnitContext<'t>,
     nodes: Nodes,
     /// The array reads in the statement of each node.
-    own: IndexVec<FlowNodeId, Option<Rc<Own>>>,
+    statement_reads: IndexVec<FlowNodeId, Option<Rc<StatementReads>>>,
     /// The possible reads of each call whose actual reads are unknown.
-    unknown_calls: FxHashMap<FlowPosition, Rc<Own>>,
+    unknown_calls: FxHashMap<FlowPosition, Rc<StatementReads>>,
     /// The definitions that reach each node.
     reaching: IndexVec<FlowNodeId, Option<Rc<Inflow>>>,
     /// A cache of the reads that flow into a set of unknown calls, keyed by the root's loop and the calls. Most roots
     /// in a loop reach the same calls.
     passed_to_unknown: FxHashMap<(Option<LoopId>, Vec<FlowNodeId>), Vec<Contribution>>,
     /// The total number of definitions, calls and reads in the caches `reaching` and `passed_to_unknown`.
-    remembered: usize,
+    cached_count: usize,
     /// The reads that may be missing from a root whose search was abandoned. They are computed when the first search is
     /// abandoned.
-    missed: Option<Vec<Contribution>>,
+    possibly_missed: Option<Vec<Contribution>>,
     /// For each node, the cached result of `is_plain`.
-    plain: IndexVec<FlowNodeId, Option<bool>>,
+    is_plain_cache: IndexVec<FlowNodeId, Option<bool>>,
     distances: Distances,
     state: SearchState,
-    visits: usize,
-    hops: usize,
+    visit_count: usize,
+    examined_count: usize,
     /// The number of reaching definitions computed so far.
-    found: usize,
+    computed_count: usize,
 }
 
 /// The array reads that occur in a node's own statement.
 #[derive(Default)]
-struct Own {
+struct StatementReads {
     /// The left side of an assignment, if it is an array.
     written: Vec<Rc<ArrayReference>>,
     reads: Vec<Rc<ArrayReference>>,
     /// For a call, the scalars that flow into its result, if they are known.
-    taken: Option<BTreeSet<VariableId>>,
+    input_scalars: Option<BTreeSet<VariableId>>,
     /// For a call with unknown reads, the first of the call's result nodes that the search visited. All results of such
     /// a call have the same reads.
     unknown_call: Option<FlowNodeId>,
@@ -112,18 +112,18 @@ impl<'a, 't> FlowSearch<'a, 't> {
         FlowSearch {
             unit,
             nodes,
-            own: index_vec![None; count],
+            statement_reads: index_vec![None; count],
             unknown_calls: FxHashMap::default(),
             reaching: index_vec![None; count],
             passed_to_unknown: FxHashMap::default(),
-            remembered: 0,
-            missed: None,
-            plain: index_vec![None; count],
+            cached_count: 0,
+            possibly_missed: None,
+            is_plain_cache: index_vec![None; count],
             distances: Distances::new(),
             state: SearchState::new(count, variables),
-            visits: 0,
-            hops: 0,
-            found: 0,
+            visit_count: 0,
+            examined_count: 0,
+            computed_count: 0,
         }
     }
 
@@ -135,17 +135,17 @@ impl<'a, 't> FlowSearch<'a, 't> {
         let result = self.search(node, target);
         if target.is_none() {
             // It flows to nothing, so no other search will need it.
-            (self.own[node], self.reaching[node]) = (None, None);
+            (self.statement_reads[node], self.reaching[node]) = (None, None);
         }
         result
     }
 
     /// Returns the reads that flow into the value that a variable has when the procedure returns at `position`.
-    pub(super) fn returned(&mut self, position: FlowPosition, variable: VariableId) -> Root {
-        let node = self.nodes.return_of(position, variable);
-        self.own.push(None);
+    pub(super) fn reads_on_return(&mut self, position: FlowPosition, variable: VariableId) -> Root {
+        let node = self.nodes.add_returned_value(position, variable);
+        self.statement_reads.push(None);
         self.reaching.push(None);
-        self.plain.push(None);
+        self.is_plain_cache.push(None);
         self.state.add_node();
         let (root, _) = self.search(node, None);
         root
@@ -155,14 +155,14 @@ impl<'a, 't> FlowSearch<'a, 't> {
     /// Within a cycle, the assignment that is last in the source comes first.
     pub(super) fn consumers_first(&mut self, assignments: &[FlowPosition]) -> Vec<FlowPosition> {
         // The searches will repeat this work and be charged for it.
-        let found_before = self.found;
+        let found_before = self.computed_count;
         let mut graph: DiGraph<FlowNodeId, ()> = DiGraph::new();
         let nodes = assignments.iter().map(|&position| self.nodes.statement(position));
         let mut in_graph: FxHashMap<FlowNodeId, NodeIndex> = nodes.map(|node| (node, graph.add_node(node))).collect();
         // The list grows as the nodes between these statements are found.
         let mut consumer = NodeIndex::new(0);
         while let Some(&node) = graph.node_weight(consumer) {
-            for hop in &self.followed(node).unwrap_or_default().hops {
+            for hop in &self.followed_definitions(node).unwrap_or_default().edges {
                 if !self.is_unknown_call(hop.node) {
                     let producer = *in_graph.entry(hop.node).or_insert_with(|| graph.add_node(hop.node));
                     graph.add_edge(producer, consumer, ());
@@ -170,7 +170,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
             }
             consumer = NodeIndex::new(consumer.index() + 1);
         }
-        self.found = found_before;
+        self.computed_count = found_before;
         let mut ordered = Vec::with_capacity(assignments.len());
         for mut cycle in kosaraju_scc(&graph) {
             cycle.sort_unstable();
@@ -181,18 +181,18 @@ impl<'a, 't> FlowSearch<'a, 't> {
 
     fn search(&mut self, node: FlowNodeId, variable: Option<VariableId>) -> (Root, Vec<FlowPosition>) {
         let mut root = Root::new(self.nodes.get(node).position());
-        root.written = self.own(node).written.clone();
+        root.written = self.statement_reads(node).written.clone();
         let mut visited_nodes = Vec::new();
-        self.state.meet(node, 0);
+        self.state.record_visit(node, 0);
         self.enter(&mut root, node, variable, 0);
         while let Some(step) = self.state.path.last_mut() {
             match step.pending.checked_sub(1) {
                 Some(next) => {
                     step.pending = next;
-                    let (hop, distance) = (step.reaching.hops[next], step.distance);
+                    let (hop, distance) = (step.reaching.edges[next], step.distance);
                     let Some(distance) = self.follow(&mut root, hop, distance) else { continue };
                     if self.is_plain(hop.node) {
-                        self.gather(&mut root, &mut visited_nodes, hop.node, distance);
+                        self.gather_plain(&mut root, &mut visited_nodes, hop.node, distance);
                     } else {
                         visited_nodes.push(hop.node);
                         self.enter(&mut root, hop.node, Some(hop.variable), distance);
@@ -201,33 +201,37 @@ impl<'a, 't> FlowSearch<'a, 't> {
                 None => self.state.leave(),
             }
         }
-        self.pass_to_unknown(&mut root);
-        if root.is_incomplete && (self.visits > VISITS || self.hops > HOPS || self.found > FOUND) {
-            root.contributions.extend_from_slice(self.perhaps_missed());
+        self.mark_passed_to_unknown(&mut root);
+        if root.is_incomplete
+            && (self.visit_count > VISITS || self.examined_count > HOPS || self.computed_count > FOUND)
+        {
+            root.contributions.extend_from_slice(self.possibly_missed());
         }
-        root.contributions.sort_by(|left, right| key(left).cmp(&key(right)));
-        root.contributions.dedup_by(|left, right| key(left) == key(right));
+        root.contributions.sort_by(|left, right| contribution_key(left).cmp(&contribution_key(right)));
+        root.contributions.dedup_by(|left, right| contribution_key(left) == contribution_key(right));
         root.unparsed.sort_unstable();
         root.unparsed.dedup();
-        root.entered.sort_unstable();
-        root.entered.dedup();
+        root.entry_variables.sort_unstable();
+        root.entry_variables.dedup();
         visited_nodes.sort_unstable();
         visited_nodes.dedup();
-        self.state.forget();
-        root.flowing = visited_nodes.iter().filter_map(|&node| self.nodes.position_of_statement(node)).count();
-        let absorbed_nodes = self.wholly_part(&root, visited_nodes);
+        self.state.clear_visits();
+        root.contributing_assignments =
+            visited_nodes.iter().filter_map(|&node| self.nodes.position_of_statement(node)).count();
+        let absorbed_nodes = self.absorbed_nodes(&root, visited_nodes);
         (root, absorbed_nodes.into_iter().filter_map(|node| self.nodes.position_of_statement(node)).collect())
     }
 
     /// Returns the nodes in `visited_nodes` that the root absorbs, in their original order. A node is absorbed if its reads,
     /// and all reads that flow to it, belong to the root.
-    fn wholly_part(&mut self, root: &Root, mut visited_nodes: Vec<FlowNodeId>) -> Vec<FlowNodeId> {
+    fn absorbed_nodes(&mut self, root: &Root, mut visited_nodes: Vec<FlowNodeId>) -> Vec<FlowNodeId> {
         // Values that flow into an unknown call are not part of the root.
-        visited_nodes.retain(|&node| self.own[node].as_ref().is_none_or(|accesses| accesses.unknown_call.is_none()));
+        visited_nodes
+            .retain(|&node| self.statement_reads[node].as_ref().is_none_or(|accesses| accesses.unknown_call.is_none()));
         let is_absorbed = |&node: &FlowNodeId| {
             let position = self.nodes.get(node).position();
-            let reads = self.own[node].iter().flat_map(|accesses| &accesses.reads);
-            reads.into_iter().all(|read| belongs(self.unit, root.position, position, read))
+            let reads = self.statement_reads[node].iter().flat_map(|accesses| &accesses.reads);
+            reads.into_iter().all(|read| belongs_to_root(self.unit, root.position, position, read))
         };
         let mut pending: Vec<FlowNodeId> = visited_nodes.iter().copied().filter(|node| !is_absorbed(node)).collect();
         if pending.is_empty() {
@@ -235,8 +239,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
         }
         let mut reached_by: FxHashMap<FlowNodeId, Vec<FlowNodeId>> = FxHashMap::default();
         for &node in &visited_nodes {
-            let reaching = self.reaching(node).unwrap_or_default();
-            reaching.hops.iter().for_each(|hop| reached_by.entry(hop.node).or_default().push(node));
+            let reaching = self.reaching_definitions(node).unwrap_or_default();
+            reaching.edges.iter().for_each(|hop| reached_by.entry(hop.node).or_default().push(node));
         }
         let mut excluded_nodes: BTreeSet<FlowNodeId> = pending.iter().copied().collect();
         while let Some(node) = pending.pop() {
@@ -251,32 +255,33 @@ impl<'a, 't> FlowSearch<'a, 't> {
         let unit = self.unit;
         let (target, _) = unit.values.assignment(position)?;
         let statement = unit.values.flow.statements[position];
-        let (symbol, components) = scalar_of(unit.values.tree, unit.values.resolved, statement, target)?;
+        let (symbol, components) = scalar_variable(unit.values.tree, unit.values.resolved, statement, target)?;
         unit.values.flow.effects.variables.get(symbol, components)
     }
 
     /// Returns the iteration distance from the root to the assignment that a data-flow edge leads to, or `None` if that
     /// assignment need not be searched.
-    fn follow(&mut self, root: &mut Root, hop: Hop, distance: DistanceId) -> Option<DistanceId> {
-        self.hops += 1;
+    fn follow(&mut self, root: &mut Root, hop: FlowEdge, distance: DistanceId) -> Option<DistanceId> {
+        self.examined_count += 1;
         let distance = self.distances.sum(distance, hop.distance);
-        if self.state.is_known(hop.node, distance) {
+        if self.state.can_skip(hop.node, distance) {
             return None;
         }
-        if let Some(level) = self.state.history(hop) {
-            self.state.leave_out(|pruning| insert(&mut pruning.history, level));
+        if let Some(level) = self.state.pruning_level(hop) {
+            self.state.record_pruning(|pruning| insert(&mut pruning.earlier_values, level));
             return None;
         }
-        self.state.meet(hop.node, distance);
+        self.state.record_visit(hop.node, distance);
         self.is_within_limits(root, hop.node).then_some(distance)
     }
 
     /// Counts a visit to a statement, and returns whether the search is still within its limits.
     fn is_within_limits(&mut self, root: &mut Root, node: FlowNodeId) -> bool {
-        self.visits += 1;
-        let visit_count = self.state.met[node].len();
-        let is_within =
-            visit_count <= DISTANCES && !limits::exceeds!(self.visits, VISITS) && !limits::exceeds!(self.hops, HOPS);
+        self.visit_count += 1;
+        let visit_count = self.state.visits[node].len();
+        let is_within = visit_count <= DISTANCES
+            && !limits::exceeds!(self.visit_count, VISITS)
+            && !limits::exceeds!(self.examined_count, HOPS);
         root.is_incomplete |= !is_within;
         is_within
     }
@@ -284,27 +289,27 @@ impl<'a, 't> FlowSearch<'a, 't> {
     /// Returns whether everything that flows to an assignment does so within one iteration and without a cycle. The
     /// search below such a *plain* assignment never prunes a definition, so its result does not depend on the path.
     fn is_plain(&mut self, node: FlowNodeId) -> bool {
-        if let Some(cached_result) = self.plain[node] {
+        if let Some(cached_result) = self.is_plain_cache[node] {
             return cached_result;
         }
         // A statement in progress counts as not plain, because reaching it again means that there is a cycle.
-        self.plain[node] = Some(false);
-        let Some(reaching) = self.followed(node) else { return false };
+        self.is_plain_cache[node] = Some(false);
+        let Some(reaching) = self.followed_definitions(node) else { return false };
         let mut path = vec![(node, reaching, 0)];
         while let Some((node, reaching, next)) = path.last_mut() {
-            match reaching.hops.get(*next) {
+            match reaching.edges.get(*next) {
                 None => {
-                    self.plain[*node] = Some(true);
+                    self.is_plain_cache[*node] = Some(true);
                     path.pop();
                 }
-                Some(hop) => match self.plain[hop.node] {
+                Some(hop) => match self.is_plain_cache[hop.node] {
                     _ if hop.is_earlier => drop(path.pop()),
                     Some(true) => *next += 1,
                     Some(false) => drop(path.pop()),
                     None => {
                         let below = hop.node;
-                        self.plain[below] = Some(false);
-                        match self.followed(below) {
+                        self.is_plain_cache[below] = Some(false);
+                        match self.followed_definitions(below) {
                             Some(reaching) => path.push((below, reaching, 0)),
                             None => drop(path.pop()),
                         }
@@ -312,26 +317,32 @@ impl<'a, 't> FlowSearch<'a, 't> {
                 },
             }
         }
-        self.plain[node] == Some(true)
+        self.is_plain_cache[node] == Some(true)
     }
 
     /// Records the reads of an assignment that satisfies `is_plain`, at the given iteration distance, and all reads
     /// that flow to it.
-    fn gather(&mut self, root: &mut Root, visited_nodes: &mut Vec<FlowNodeId>, node: FlowNodeId, distance: DistanceId) {
-        self.state.note_searched(node, distance, Some(LeftOut::default()));
+    fn gather_plain(
+        &mut self,
+        root: &mut Root,
+        visited_nodes: &mut Vec<FlowNodeId>,
+        node: FlowNodeId,
+        distance: DistanceId,
+    ) {
+        self.state.record_searched(node, distance, Some(Pruning::default()));
         // The nodes from `next` on have not been recorded yet.
         let mut next = visited_nodes.len();
         visited_nodes.push(node);
         while let Some(&node) = visited_nodes.get(next) {
             next += 1;
-            let reaching = self.note(root, node, distance);
-            self.hops += reaching.hops.len();
-            for hop in &reaching.hops {
-                let node_visits = self.state.meet(hop.node, distance);
+            let reaching = self.record_reads(root, node, distance);
+            self.examined_count += reaching.edges.len();
+            for hop in &reaching.edges {
+                let node_visits = self.state.record_visit(hop.node, distance);
                 let is_searched =
                     node_visits.iter().any(|visit| visit.distance == distance && visit.searched.is_some());
                 if !is_searched && self.is_within_limits(root, hop.node) {
-                    self.state.note_searched(hop.node, distance, Some(LeftOut::default()));
+                    self.state.record_searched(hop.node, distance, Some(Pruning::default()));
                     visited_nodes.push(hop.node);
                 }
             }
@@ -340,24 +351,24 @@ impl<'a, 't> FlowSearch<'a, 't> {
 
     /// Pushes an assignment on the search path, records its reads, and finds the definitions that reach it.
     fn enter(&mut self, root: &mut Root, node: FlowNodeId, variable: Option<VariableId>, distance: DistanceId) {
-        let reaching = self.note(root, node, distance);
-        let pending = reaching.hops.len();
-        let (defined_before, pruning, waiting) = (None, LeftOut::default(), Vec::new());
+        let reaching = self.record_reads(root, node, distance);
+        let pending = reaching.edges.len();
+        let (defined_before, pruning, waiting) = (None, Pruning::default(), Vec::new());
         self.state.enter(PathStep {
             node,
             variable,
             distance,
-            defined_before,
+            previous_definition_level: defined_before,
             reaching,
             pending,
-            left_out: pruning,
+            pruning,
             waiting,
         });
     }
 
     /// Adds the certain and possible array reads of a node to `root`, and returns the definitions that reach the node.
-    fn note(&mut self, root: &mut Root, node: FlowNodeId, distance: DistanceId) -> Rc<Inflow> {
-        let accesses = self.own(node);
+    fn record_reads(&mut self, root: &mut Root, node: FlowNodeId, distance: DistanceId) -> Rc<Inflow> {
+        let accesses = self.statement_reads(node);
         if accesses.unknown_call.is_some() {
             self.state.unknown_calls.push(node);
             return Rc::default();
@@ -371,95 +382,105 @@ impl<'a, 't> FlowSearch<'a, 't> {
             is_passed_to_unknown: read.is_passed_to_unknown,
         };
         let root_position = root.position;
-        let relevant_reads = accesses.reads.iter().filter(|read| belongs(self.unit, root_position, position, read));
+        let relevant_reads =
+            accesses.reads.iter().filter(|read| belongs_to_root(self.unit, root_position, position, read));
         root.contributions.extend(relevant_reads.map(contribution));
-        let reaching = self.reaching(node).unwrap_or_else(|| {
+        let reaching = self.reaching_definitions(node).unwrap_or_else(|| {
             root.is_incomplete = true;
             Rc::default()
         });
         root.unparsed.extend(&reaching.unparsed);
-        root.entered.extend(&reaching.entered);
+        root.entry_variables.extend(&reaching.entry_variables);
         reaching
     }
 
     /// Returns the array reads in the statement of a node.
-    fn own(&mut self, node: FlowNodeId) -> Rc<Own> {
-        if let Some(cached_accesses) = &self.own[node] {
+    fn statement_reads(&mut self, node: FlowNodeId) -> Rc<StatementReads> {
+        if let Some(cached_accesses) = &self.statement_reads[node] {
             return Rc::clone(cached_accesses);
         }
         let unit = self.unit;
         let accesses = match self.nodes.get(node) {
             FlowNode::Statement(position) => match unit.values.assignment(position) {
                 Some((target, value)) => {
-                    let (writes, reads) = references(unit, position, target, value);
-                    Own { written: shared(writes), reads: shared(reads), ..Own::default() }
+                    let (writes, reads) = assignment_references(unit, position, target, value);
+                    StatementReads {
+                        written: into_shared(writes),
+                        reads: into_shared(reads),
+                        ..StatementReads::default()
+                    }
                 }
-                None => Own::default(),
+                None => StatementReads::default(),
             },
-            FlowNode::Called(position, variable) => {
+            FlowNode::CallResult(position, variable) => {
                 let call = SubroutineCall::at_position(unit, position, variable);
-                let Some(call_reads) = call.as_ref().and_then(|call| call.known(variable)) else {
-                    return self.unknown_call(node, position, call.as_ref());
+                let Some(call_reads) = call.as_ref().and_then(|call| call.reads_flowing_into(variable)) else {
+                    return self.unknown_call_reads(node, position, call.as_ref());
                 };
-                Own { reads: shared(call_reads.reads), taken: Some(call_reads.taken), ..Own::default() }
+                StatementReads {
+                    reads: into_shared(call_reads.reads),
+                    input_scalars: Some(call_reads.input_scalars),
+                    ..StatementReads::default()
+                }
             }
-            FlowNode::Returned(..) => Own::default(),
+            FlowNode::ReturnedValue(..) => StatementReads::default(),
         };
-        Rc::clone(self.own[node].insert(Rc::new(accesses)))
+        Rc::clone(self.statement_reads[node].insert(Rc::new(accesses)))
     }
 
     /// Returns the array reads that a call may make, for a call whose exact reads are unknown.
-    fn unknown_call(
+    fn unknown_call_reads(
         &mut self,
         node: FlowNodeId,
         position: FlowPosition,
         call: Option<&SubroutineCall<'_, '_>>,
-    ) -> Rc<Own> {
+    ) -> Rc<StatementReads> {
         let accesses = self.unknown_calls.entry(position).or_insert_with(|| {
-            let reads = shared(passed_reads(self.unit, position, call));
-            Rc::new(Own { reads, unknown_call: Some(node), ..Own::default() })
+            let reads = into_shared(passed_reads(self.unit, position, call));
+            Rc::new(StatementReads { reads, unknown_call: Some(node), ..StatementReads::default() })
         });
-        Rc::clone(self.own[node].insert(Rc::clone(accesses)))
+        Rc::clone(self.statement_reads[node].insert(Rc::clone(accesses)))
     }
 
     /// Returns the definitions that the search follows from a node, or `None` if the work limit was reached. There are
     /// none for a call with unknown reads, because its inputs are recorded as undescribable instead.
-    fn followed(&mut self, node: FlowNodeId) -> Option<Rc<Inflow>> {
-        if self.is_unknown_call(node) { Some(Rc::default()) } else { self.reaching(node) }
+    fn followed_definitions(&mut self, node: FlowNodeId) -> Option<Rc<Inflow>> {
+        if self.is_unknown_call(node) { Some(Rc::default()) } else { self.reaching_definitions(node) }
     }
 
     /// Returns whether a node is a call with unknown reads.
     fn is_unknown_call(&mut self, node: FlowNodeId) -> bool {
-        self.nodes.position_of_statement(node).is_none() && self.own(node).unknown_call.is_some()
+        self.nodes.position_of_statement(node).is_none() && self.statement_reads(node).unknown_call.is_some()
     }
 
     /// Returns the definitions that reach a node, or `None` if the work limit was reached.
-    fn reaching(&mut self, node: FlowNodeId) -> Option<Rc<Inflow>> {
+    fn reaching_definitions(&mut self, node: FlowNodeId) -> Option<Rc<Inflow>> {
         if let Some(cached_inflow) = &self.reaching[node] {
             return Some(Rc::clone(cached_inflow));
         }
-        if limits::exceeds!(self.found, FOUND) {
+        if limits::exceeds!(self.computed_count, FOUND) {
             return None;
         }
         let flow_node = self.nodes.get(node);
-        let accesses = matches!(flow_node, FlowNode::Called(..)).then(|| self.own(node));
-        let input_scalars = accesses.as_ref().and_then(|accesses| accesses.taken.as_ref());
-        let inflow = Rc::new(reaching(self.unit, &self.nodes, flow_node, input_scalars, &mut self.distances));
-        self.found += inflow.hops.len() + inflow.unparsed.len() + 1;
-        if self.remembered < REMEMBERED {
-            self.remembered += inflow.hops.len() + 1;
+        let accesses = matches!(flow_node, FlowNode::CallResult(..)).then(|| self.statement_reads(node));
+        let input_scalars = accesses.as_ref().and_then(|accesses| accesses.input_scalars.as_ref());
+        let inflow =
+            Rc::new(reaching_definitions(self.unit, &self.nodes, flow_node, input_scalars, &mut self.distances));
+        self.computed_count += inflow.edges.len() + inflow.unparsed.len() + 1;
+        if self.cached_count < MAX_CACHED_DEFINITIONS {
+            self.cached_count += inflow.edges.len() + 1;
             self.reaching[node] = Some(Rc::clone(&inflow));
         }
         Some(inflow)
     }
 }
 
-fn shared(references: Vec<ArrayReference>) -> Vec<Rc<ArrayReference>> {
+fn into_shared(references: Vec<ArrayReference>) -> Vec<Rc<ArrayReference>> {
     references.into_iter().map(Rc::new).collect()
 }
 
 /// Returns the key for sorting and deduplicating the reads that flow to a root.
-fn key(contribution: &Contribution) -> (FlowPosition, Span, u32, &ArrayKey, bool, &SharedDistance) {
+fn contribution_key(contribution: &Contribution) -> (FlowPosition, Span, u32, &ArrayKey, bool, &SharedDistance) {
     (
         contribution.position,
         contribution.read.span,
@@ -472,8 +493,8 @@ fn key(contribution: &Contribution) -> (FlowPosition, Span, u32, &ArrayKey, bool
 
 /// Returns whether a read that flows to a root counts as part of the root's computation. The read must be in the root's
 /// loop, or vary with a loop around both the read and the root.
-fn belongs(unit: &UnitContext<'_>, root: FlowPosition, position: FlowPosition, read: &ArrayReference) -> bool {
+fn belongs_to_root(unit: &UnitContext<'_>, root: FlowPosition, position: FlowPosition, read: &ArrayReference) -> bool {
     let loops = &unit.values.flow.loops;
-    let is_near = unit.values.summarises || loops.innermost(root) == loops.innermost(position);
+    let is_near = unit.values.is_summarising || loops.innermost(root) == loops.innermost(position);
     is_near || unit.is_relative(root, position, read)
 }

@@ -19,16 +19,18 @@ pub(super) enum FlowNode {
     /// An assignment, or the statement at which a function returns.
     Statement(FlowPosition),
     /// The value that a CALL, or the functions of a statement, assign to a variable.
-    Called(FlowPosition, VariableId),
+    CallResult(FlowPosition, VariableId),
     /// The value of a dummy argument when a subroutine returns.
-    Returned(FlowPosition, VariableId),
+    ReturnedValue(FlowPosition, VariableId),
 }
 
 impl FlowNode {
     /// Returns the position of the statement.
     pub(super) fn position(self) -> FlowPosition {
         match self {
-            FlowNode::Statement(position) | FlowNode::Called(position, _) | FlowNode::Returned(position, _) => position,
+            FlowNode::Statement(position)
+            | FlowNode::CallResult(position, _)
+            | FlowNode::ReturnedValue(position, _) => position,
         }
     }
 }
@@ -36,11 +38,11 @@ impl FlowNode {
 /// The data-flow nodes of a program unit. The nodes for statements are numbered first, then the nodes for call results
 /// and returned values.
 pub(super) struct Nodes {
-    statements: usize,
+    statement_count: usize,
     /// The variables that calls may define, each with the position of the call, sorted by position.
-    called: Vec<(FlowPosition, VariableId)>,
+    call_results: Vec<(FlowPosition, VariableId)>,
     /// The variables whose values are needed on return from the unit, each with the position of the return.
-    returned: Vec<(FlowPosition, VariableId)>,
+    returned_values: Vec<(FlowPosition, VariableId)>,
 }
 
 impl Nodes {
@@ -54,32 +56,35 @@ impl Nodes {
             let by_functions = LazyCell::new(|| defined_by_functions(unit, definitions[0].position));
             for &Definition { position, variable, kind, .. } in definitions {
                 let is_node = match kind {
-                    DefinitionKind::Called => true,
-                    DefinitionKind::Passed => {
-                        !unit.values.paper && by_functions.binary_search(&effects.variables.symbol(variable)).is_ok()
+                    DefinitionKind::CallArgument => true,
+                    DefinitionKind::FunctionArgument => {
+                        !unit.values.paper_mode
+                            && by_functions.binary_search(&effects.variables.symbol(variable)).is_ok()
                     }
-                    DefinitionKind::Assigned | DefinitionKind::Other | DefinitionKind::Unparsed => false,
+                    DefinitionKind::Assignment | DefinitionKind::Other | DefinitionKind::Unparsed => false,
                 };
                 call_definitions.extend(is_node.then_some((position, variable)));
             }
         }
         call_definitions.sort_unstable();
         call_definitions.dedup();
-        Nodes { statements, called: call_definitions, returned: Vec::new() }
+        Nodes { statement_count: statements, call_results: call_definitions, returned_values: Vec::new() }
     }
 
     /// Returns the number of nodes.
     pub(super) fn count(&self) -> usize {
-        self.statements + self.called.len() + self.returned.len()
+        self.statement_count + self.call_results.len() + self.returned_values.len()
     }
 
     pub(super) fn get(&self, id: FlowNodeId) -> FlowNode {
-        let Some(index) = id.index().checked_sub(self.statements) else { return FlowNode::Statement(position_of(id)) };
-        match self.called.get(index) {
-            Some(&(position, variable)) => FlowNode::Called(position, variable),
+        let Some(index) = id.index().checked_sub(self.statement_count) else {
+            return FlowNode::Statement(position_of(id));
+        };
+        match self.call_results.get(index) {
+            Some(&(position, variable)) => FlowNode::CallResult(position, variable),
             None => {
-                let (position, variable) = self.returned[index - self.called.len()];
-                FlowNode::Returned(position, variable)
+                let (position, variable) = self.returned_values[index - self.call_results.len()];
+                FlowNode::ReturnedValue(position, variable)
             }
         }
     }
@@ -91,19 +96,19 @@ impl Nodes {
 
     /// Returns the flow position of a statement's node, or `None` for any other kind of node.
     pub(super) fn position_of_statement(&self, id: FlowNodeId) -> Option<FlowPosition> {
-        (id.index() < self.statements).then(|| position_of(id))
+        (id.index() < self.statement_count).then(|| position_of(id))
     }
 
     /// Returns the node for the value that a call assigns in `definition`, or `None` if there is no such node.
-    pub(super) fn called(&self, definition: Definition) -> Option<FlowNodeId> {
-        let index = self.called.binary_search(&(definition.position, definition.variable)).ok()?;
-        Some(FlowNodeId::new(self.statements + index))
+    pub(super) fn call_result(&self, definition: Definition) -> Option<FlowNodeId> {
+        let index = self.call_results.binary_search(&(definition.position, definition.variable)).ok()?;
+        Some(FlowNodeId::new(self.statement_count + index))
     }
 
     /// Adds a node for the value of a variable at a return.
-    pub(super) fn return_of(&mut self, position: FlowPosition, variable: VariableId) -> FlowNodeId {
+    pub(super) fn add_returned_value(&mut self, position: FlowPosition, variable: VariableId) -> FlowNodeId {
         let id = FlowNodeId::new(self.count());
-        self.returned.push((position, variable));
+        self.returned_values.push((position, variable));
         id
     }
 }

@@ -8,8 +8,8 @@ use camfort_source::limits;
 use fixedbitset::FixedBitSet;
 
 use super::node::FlowNodeId;
-use super::reaching::reaching_unvisited;
-use super::{FlowSearch, HOPS, REMEMBERED, VISITS, belongs};
+use super::reaching::collect_unvisited_inputs;
+use super::{FlowSearch, HOPS, MAX_CACHED_DEFINITIONS, VISITS, belongs_to_root};
 use crate::computations::contribution::{Contribution, Root};
 
 /// The maximum number of arrays that are reported as possibly read when the search for a root is abandoned.
@@ -18,19 +18,19 @@ const MISSED: usize = 64;
 impl FlowSearch<'_, '_> {
     /// Marks as undescribable every array read that flows into a visited call whose own reads are unknown, and adds
     /// those reads to `root`.
-    pub(super) fn pass_to_unknown(&mut self, root: &mut Root) {
+    pub(super) fn mark_passed_to_unknown(&mut self, root: &mut Root) {
         let mut calls = std::mem::take(&mut self.state.unknown_calls);
         root.has_unknown_call = !calls.is_empty();
         // The procedure gets no summary in that case, so the reads do not matter.
-        if calls.is_empty() || self.unit.values.summarises {
+        if calls.is_empty() || self.unit.values.is_summarising {
             return;
         }
         calls.sort_unstable();
         calls.dedup();
         let key = (self.unit.values.flow.loops.innermost(root.position), calls);
         if let Some(cached_contributions) = self.passed_to_unknown.get(&key) {
-            self.visits += cached_contributions.len();
-            if self.visits > VISITS {
+            self.visit_count += cached_contributions.len();
+            if self.visit_count > VISITS {
                 root.is_incomplete = true;
             } else {
                 root.contributions.extend_from_slice(cached_contributions);
@@ -38,12 +38,13 @@ impl FlowSearch<'_, '_> {
             return;
         }
         let (before, zero_distance) = (root.contributions.len(), self.distances.get(0));
-        for node in self.flowing_into(root, key.1.clone()).ones().map(FlowNodeId::new) {
+        for node in self.nodes_flowing_into(root, key.1.clone()).ones().map(FlowNodeId::new) {
             let position = self.nodes.get(node).position();
-            let node_accesses =
-                self.own[node].iter().filter(|accesses| accesses.unknown_call.is_none_or(|call| call == node));
+            let node_accesses = self.statement_reads[node]
+                .iter()
+                .filter(|accesses| accesses.unknown_call.is_none_or(|call| call == node));
             let reads = node_accesses.flat_map(|accesses| &accesses.reads);
-            let relevant_reads = reads.filter(|read| belongs(self.unit, root.position, position, read));
+            let relevant_reads = reads.filter(|read| belongs_to_root(self.unit, root.position, position, read));
             root.contributions.extend(relevant_reads.map(|read| Contribution {
                 read: Rc::clone(read),
                 position,
@@ -52,23 +53,23 @@ impl FlowSearch<'_, '_> {
             }));
         }
         let new_contributions = &root.contributions[before..];
-        if !root.is_incomplete && self.remembered < REMEMBERED {
-            self.remembered += key.1.len() + new_contributions.len();
+        if !root.is_incomplete && self.cached_count < MAX_CACHED_DEFINITIONS {
+            self.cached_count += key.1.len() + new_contributions.len();
             self.passed_to_unknown.insert(key, new_contributions.to_vec());
         }
     }
 
     /// Returns the reads that may be missing from a root whose search was abandoned, so that they can be reported. The
     /// list has one read of each array that occurs in any assignment to a scalar.
-    pub(super) fn perhaps_missed(&mut self) -> &[Contribution] {
-        if self.missed.is_none() {
+    pub(super) fn possibly_missed(&mut self) -> &[Contribution] {
+        if self.possibly_missed.is_none() {
             let definitions = self.unit.values.flow.effects.definitions.iter();
             let mut contributions: Vec<Contribution> = Vec::new();
             for position in definitions
-                .filter(|definition| definition.kind == DefinitionKind::Assigned)
+                .filter(|definition| definition.kind == DefinitionKind::Assignment)
                 .map(|definition| definition.position)
             {
-                for read in &self.own(self.nodes.statement(position)).reads {
+                for read in &self.statement_reads(self.nodes.statement(position)).reads {
                     if !limits::reached!(MISSED, contributions.len() >= MISSED)
                         && contributions.iter().all(|contribution| contribution.read.array != read.array)
                     {
@@ -77,9 +78,9 @@ impl FlowSearch<'_, '_> {
                     }
                 }
             }
-            self.missed = Some(contributions);
+            self.possibly_missed = Some(contributions);
         }
-        self.missed.as_deref().unwrap_or_default()
+        self.possibly_missed.as_deref().unwrap_or_default()
     }
 
     /// Returns the nodes in `outer` and the nodes whose values flow into them. Nodes inside a loop that does not
@@ -87,11 +88,12 @@ impl FlowSearch<'_, '_> {
     ///
     /// A node can use values from its own loop and from the enclosing ones. The loops are therefore searched from the
     /// inside out, so that no value has to be visited twice.
-    fn flowing_into(&mut self, root: &mut Root, mut outer: Vec<FlowNodeId>) -> FixedBitSet {
+    fn nodes_flowing_into(&mut self, root: &mut Root, mut outer: Vec<FlowNodeId>) -> FixedBitSet {
         let flow = self.unit.values.flow;
         let mut visited_nodes = FixedBitSet::with_capacity(self.nodes.count());
         let mut visited_values = FixedBitSet::with_capacity(flow.values.all.len());
-        for enclosing_loop in flow.loops.chain(flow.loops.innermost(root.position)).map(Some).chain([None]) {
+        for enclosing_loop in flow.loops.self_and_ancestors(flow.loops.innermost(root.position)).map(Some).chain([None])
+        {
             let mut pending = std::mem::take(&mut outer);
             while let Some(id) = pending.pop() {
                 if visited_nodes.contains(id.index()) {
@@ -103,19 +105,25 @@ impl FlowSearch<'_, '_> {
                     continue;
                 }
                 visited_nodes.insert(id.index());
-                let accesses = self.own(id);
+                let accesses = self.statement_reads(id);
                 if let Some(call) = accesses.unknown_call.filter(|&call| call != id) {
                     pending.push(call);
                     continue;
                 }
-                self.visits += 1;
-                if self.visits > VISITS || self.hops > HOPS {
+                self.visit_count += 1;
+                if self.visit_count > VISITS || self.examined_count > HOPS {
                     root.is_incomplete = true;
                     continue;
                 }
-                let input_scalars = accesses.taken.as_ref();
-                self.hops +=
-                    reaching_unvisited(self.unit, &self.nodes, node, input_scalars, &mut visited_values, &mut pending);
+                let input_scalars = accesses.input_scalars.as_ref();
+                self.examined_count += collect_unvisited_inputs(
+                    self.unit,
+                    &self.nodes,
+                    node,
+                    input_scalars,
+                    &mut visited_values,
+                    &mut pending,
+                );
             }
             outer.sort_unstable();
             outer.dedup();

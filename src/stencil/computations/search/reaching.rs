@@ -16,16 +16,16 @@ use crate::computations::unit::UnitContext;
 #[derive(Default)]
 pub(super) struct Inflow {
     /// The edges to the nodes whose values reach this node.
-    pub(super) hops: Vec<Hop>,
+    pub(super) edges: Vec<FlowEdge>,
     /// The positions of unparsed statements that may define an input of the node.
     pub(super) unparsed: Vec<FlowPosition>,
     /// When a procedure is summarised, the variables whose values on entry may reach the node.
-    pub(super) entered: Vec<VariableId>,
+    pub(super) entry_variables: Vec<VariableId>,
 }
 
 /// A data-flow edge from a use to a node that defines the value.
 #[derive(Clone, Copy)]
-pub(super) struct Hop {
+pub(super) struct FlowEdge {
     pub(super) node: FlowNodeId,
     pub(super) variable: VariableId,
     /// The iteration distance from the definition to the use, which is zero within one iteration.
@@ -36,7 +36,7 @@ pub(super) struct Hop {
 
 /// Returns the definitions that reach a node. For a call, `input_scalars` is the set of scalars on which the result depends, if
 /// known; only their definitions are returned.
-pub(super) fn reaching(
+pub(super) fn reaching_definitions(
     unit: &UnitContext<'_>,
     nodes: &Nodes,
     node: FlowNode,
@@ -46,13 +46,13 @@ pub(super) fn reaching(
     let effects = &unit.values.flow.effects;
     let enclosing_loop = unit.values.flow.loops.innermost(node.position());
     let mut inflow = Inflow::default();
-    for index in uses(unit, node, input_scalars) {
+    for index in input_uses(unit, node, input_scalars) {
         let variable = effects.uses[index].variable;
-        if unit.values.summarises && unit.values.flow.may_be_entered_with(index) {
-            inflow.entered.push(variable);
+        if unit.values.is_summarising && unit.values.flow.may_read_entry_value(index) {
+            inflow.entry_variables.push(variable);
         }
-        let definitions = unit.values.definitions_of(index);
-        inflow.hops.reserve(definitions.len());
+        let definitions = unit.values.reaching_definitions(index);
+        inflow.edges.reserve(definitions.len());
         let overwriting = LazyCell::new(|| unit.values.overwriting_loops(node.position(), &definitions));
         for &reaching in &definitions {
             let definition = effects.definitions[reaching.definition];
@@ -67,9 +67,9 @@ pub(super) fn reaching(
                 if distance.iter().any(|(id, _)| overwriting.contains(id)) {
                     continue;
                 }
-                let distance = distances.id(&distance);
-                let is_earlier = distance != 0 || !unit.values.summarises && reaching.scope != enclosing_loop;
-                inflow.hops.push(Hop { node, variable, distance, is_earlier });
+                let distance = distances.intern(&distance);
+                let is_earlier = distance != 0 || !unit.values.is_summarising && reaching.scope != enclosing_loop;
+                inflow.edges.push(FlowEdge { node, variable, distance, is_earlier });
             }
         }
     }
@@ -77,9 +77,9 @@ pub(super) fn reaching(
 }
 
 /// Adds the nodes that flow into a node through values that have not been visited yet, and returns the number of values
-/// visited. This avoids calling [`reaching`] for each call, which would take n² steps in a loop with n calls: every
+/// visited. This avoids calling [`reaching_definitions`] for each call, which would take n² steps in a loop with n calls: every
 /// call reaches every other, because each may define its arguments.
-pub(super) fn reaching_unvisited(
+pub(super) fn collect_unvisited_inputs(
     unit: &UnitContext<'_>,
     nodes: &Nodes,
     node: FlowNode,
@@ -90,21 +90,21 @@ pub(super) fn reaching_unvisited(
     let flow = unit.values.flow;
     let enclosing_loop = flow.loops.innermost(node.position());
     let mut count = 0;
-    for index in uses(unit, node, input_scalars) {
+    for index in input_uses(unit, node, input_scalars) {
         let add = |id| {
             let definition: Definition = flow.effects.definitions[id];
             if may_belong(unit, enclosing_loop, definition.position) {
                 sources.extend(node_of(unit, nodes, definition));
             }
         };
-        count += flow.reaching_unvisited(index, visited_values, add);
+        count += flow.for_each_unvisited_definition(index, visited_values, add);
     }
     count
 }
 
 /// Returns the variable uses whose values flow into a node. For a call, `input_scalars` is the set of scalars on which the
 /// result depends, if known; only their uses are returned.
-fn uses(
+fn input_uses(
     unit: &UnitContext<'_>,
     node: FlowNode,
     input_scalars: Option<&BTreeSet<VariableId>>,
@@ -112,13 +112,13 @@ fn uses(
     let flow = unit.values.flow;
     let enclosing_loop = flow.loops.innermost(node.position());
     // A function also receives arguments inside a condition.
-    let is_function = matches!(node, FlowNode::Called(..)) && !SubroutineCall::stands_at(unit, node.position());
+    let is_function = matches!(node, FlowNode::CallResult(..)) && !SubroutineCall::is_at(unit, node.position());
     flow.uses_at(node.position()).filter(move |&index| {
-        let Use { variable, flows, .. } = flow.effects.uses[index];
+        let Use { variable, is_data_flow: flows, .. } = flow.effects.uses[index];
         let is_wanted = match node {
             FlowNode::Statement(_) => true,
-            FlowNode::Called(..) => input_scalars.is_none_or(|scalars| scalars.contains(&variable)),
-            FlowNode::Returned(_, returned) => variable == returned,
+            FlowNode::CallResult(..) => input_scalars.is_none_or(|scalars| scalars.contains(&variable)),
+            FlowNode::ReturnedValue(_, returned) => variable == returned,
         };
         // A loop variable gets its value from the loop, whatever an unparsed statement may contain.
         let symbol = flow.effects.variables.symbol(variable);
@@ -134,7 +134,7 @@ fn uses(
 /// in `b(i) = f(a(i), status)`. Such a definition adds no read.
 fn is_own_result(unit: &UnitContext<'_>, node: FlowNode, definition: Definition) -> bool {
     let statement = || &unit.values.tree.statements[unit.values.flow.statements[definition.position]];
-    definition.kind == DefinitionKind::Passed
+    definition.kind == DefinitionKind::FunctionArgument
         && definition.position == node.position()
         && statement().kind.action().is_none()
 }
@@ -142,9 +142,14 @@ fn is_own_result(unit: &UnitContext<'_>, node: FlowNode, definition: Definition)
 /// Returns the node for a definition, or `None` if the search does not follow that definition.
 fn node_of(unit: &UnitContext<'_>, nodes: &Nodes, definition: Definition) -> Option<FlowNodeId> {
     match definition.kind {
-        DefinitionKind::Assigned => Some(nodes.statement(definition.position)),
-        DefinitionKind::Called | DefinitionKind::Passed if !unit.values.paper => nodes.called(definition),
-        DefinitionKind::Called | DefinitionKind::Passed | DefinitionKind::Unparsed | DefinitionKind::Other => None,
+        DefinitionKind::Assignment => Some(nodes.statement(definition.position)),
+        DefinitionKind::CallArgument | DefinitionKind::FunctionArgument if !unit.values.paper_mode => {
+            nodes.call_result(definition)
+        }
+        DefinitionKind::CallArgument
+        | DefinitionKind::FunctionArgument
+        | DefinitionKind::Unparsed
+        | DefinitionKind::Other => None,
     }
 }
 
@@ -153,7 +158,7 @@ fn node_of(unit: &UnitContext<'_>, nodes: &Nodes, definition: Definition) -> Opt
 fn may_belong(unit: &UnitContext<'_>, use_loop: Option<LoopId>, defined: FlowPosition) -> bool {
     let loops = &unit.values.flow.loops;
     let defined = loops.innermost(defined);
-    unit.values.summarises
+    unit.values.is_summarising
         || defined == use_loop
-        || defined.is_some_and(|id| loops.chain(use_loop).any(|enclosing_loop| enclosing_loop == id))
+        || defined.is_some_and(|id| loops.self_and_ancestors(use_loop).any(|enclosing_loop| enclosing_loop == id))
 }

@@ -8,9 +8,9 @@ use oxc_index::{IndexVec, index_vec};
 use smallvec::SmallVec;
 
 use super::distances::DistanceId;
-use super::levels::{LeftOut, insert, remove};
+use super::levels::{Pruning, insert, remove};
 use super::node::FlowNodeId;
-use super::reaching::{Hop, Inflow};
+use super::reaching::{FlowEdge, Inflow};
 
 /// The maximum number of different iteration distances at which one statement may flow to a root. Beyond this number,
 /// the search for the root is abandoned.
@@ -22,11 +22,11 @@ pub(super) struct PathStep {
     pub(super) variable: Option<VariableId>,
     pub(super) distance: DistanceId,
     /// The previous level of the search path at which this step's variable was defined, if any.
-    pub(super) defined_before: Option<usize>,
+    pub(super) previous_definition_level: Option<usize>,
     pub(super) reaching: Rc<Inflow>,
     /// The number of reaching definitions that remain to be followed.
     pub(super) pending: usize,
-    pub(super) left_out: LeftOut,
+    pub(super) pruning: Pruning,
     /// The incompletely searched statements, with their distances, that wait for this step to leave the path. This step
     /// is the deepest ancestor that caused their search to be pruned.
     pub(super) waiting: Vec<(FlowNodeId, DistanceId)>,
@@ -40,19 +40,19 @@ pub(super) struct SearchState {
     /// For each variable, the depth of the last statement on the search path that defines it, if any.
     defined_at: IndexVec<VariableId, Option<usize>>,
     /// The iteration distances at which each node was visited.
-    pub(super) met: IndexVec<FlowNodeId, SmallVec<[Met; 1]>>,
+    pub(super) visits: IndexVec<FlowNodeId, SmallVec<[Visit; 1]>>,
     /// The nodes that were visited.
-    met_at: Vec<FlowNodeId>,
+    visited_nodes: Vec<FlowNodeId>,
     /// The visited calls with unknown reads.
     pub(super) unknown_calls: Vec<FlowNodeId>,
 }
 
 /// A visit of the search to a statement at one iteration distance.
-pub(super) struct Met {
+pub(super) struct Visit {
     pub(super) distance: DistanceId,
     /// `Some` if the statement need not be searched again. The value records why parts of the search below it were
     /// pruned.
-    pub(super) searched: Option<LeftOut>,
+    pub(super) searched: Option<Pruning>,
 }
 
 impl SearchState {
@@ -62,8 +62,8 @@ impl SearchState {
             path: Vec::new(),
             level: index_vec![None; nodes],
             defined_at: index_vec![None; variables],
-            met: (0..nodes).map(|_| SmallVec::new()).collect(),
-            met_at: Vec::new(),
+            visits: (0..nodes).map(|_| SmallVec::new()).collect(),
+            visited_nodes: Vec::new(),
             unknown_calls: Vec::new(),
         }
     }
@@ -71,25 +71,25 @@ impl SearchState {
     /// Makes room for one more node.
     pub(super) fn add_node(&mut self) {
         self.level.push(None);
-        self.met.push(SmallVec::new());
+        self.visits.push(SmallVec::new());
     }
 
     /// Records a visit to a statement at an iteration distance, unless the statement already has too many visits.
     /// Returns all visits to the statement.
-    pub(super) fn meet(&mut self, node: FlowNodeId, distance: DistanceId) -> &[Met] {
-        let visits = &mut self.met[node];
+    pub(super) fn record_visit(&mut self, node: FlowNodeId, distance: DistanceId) -> &[Visit] {
+        let visits = &mut self.visits[node];
         if visits.is_empty() {
-            self.met_at.push(node);
+            self.visited_nodes.push(node);
         }
         if !limits::exceeds!(visits.len(), DISTANCES) && !visits.iter().any(|visit| visit.distance == distance) {
-            visits.push(Met { distance, searched: None });
+            visits.push(Visit { distance, searched: None });
         }
         visits
     }
 
     /// Clears the record of which nodes the search has visited.
-    pub(super) fn forget(&mut self) {
-        self.met_at.drain(..).for_each(|node| self.met[node].clear());
+    pub(super) fn clear_visits(&mut self) {
+        self.visited_nodes.drain(..).for_each(|node| self.visits[node].clear());
     }
 
     /// Pushes a statement on the search path.
@@ -97,16 +97,16 @@ impl SearchState {
         let level = self.path.len();
         self.level[step.node] = Some(level);
         if let Some(variable) = step.variable {
-            step.defined_before = self.defined_at[variable].replace(level);
+            step.previous_definition_level = self.defined_at[variable].replace(level);
         }
-        self.note_searched(step.node, step.distance, Some(LeftOut::default()));
+        self.record_searched(step.node, step.distance, Some(Pruning::default()));
         self.path.push(step);
     }
 
     /// Records the result of searching a statement at an iteration distance. `searched` is `None` if the statement must
     /// be searched again, and otherwise records why parts below it were pruned.
-    pub(super) fn note_searched(&mut self, node: FlowNodeId, distance: DistanceId, searched: Option<LeftOut>) {
-        if let Some(visit) = self.met[node].iter_mut().find(|visit| visit.distance == distance) {
+    pub(super) fn record_searched(&mut self, node: FlowNodeId, distance: DistanceId, searched: Option<Pruning>) {
+        if let Some(visit) = self.visits[node].iter_mut().find(|visit| visit.distance == distance) {
             visit.searched = searched;
         }
     }
@@ -114,16 +114,16 @@ impl SearchState {
     /// Returns whether the search can skip a statement at an iteration distance, because the statement is on the search
     /// path or was already searched. Anything that was pruned below that statement then counts as pruned below the
     /// current statement too.
-    pub(super) fn is_known(&mut self, node: FlowNodeId, distance: DistanceId) -> bool {
+    pub(super) fn can_skip(&mut self, node: FlowNodeId, distance: DistanceId) -> bool {
         let on_path = self.level[node].filter(|&level| self.path[level].distance == distance);
         if let Some(level) = on_path {
-            self.leave_out(|pruning| insert(&mut pruning.cycles, level));
+            self.record_pruning(|pruning| insert(&mut pruning.cycles, level));
             return true;
         }
-        let visit = self.met[node].iter().find(|visit| visit.distance == distance);
+        let visit = self.visits[node].iter().find(|visit| visit.distance == distance);
         let searched = visit.and_then(|visit| visit.searched.clone());
         if let Some(below) = &searched {
-            self.leave_out(|pruning| pruning.join(below));
+            self.record_pruning(|pruning| pruning.join(below));
         }
         searched.is_some()
     }
@@ -131,15 +131,15 @@ impl SearchState {
     /// Returns the depth of the deepest statement on the search path that makes the search skip a definition, if any.
     /// That statement is the defining node itself or, for a value from an earlier iteration, another definition of the
     /// same variable.
-    pub(super) fn history(&self, hop: Hop) -> Option<usize> {
+    pub(super) fn pruning_level(&self, hop: FlowEdge) -> Option<usize> {
         let same_variable = if hop.is_earlier { self.defined_at[hop.variable] } else { None };
         self.level[hop.node].max(same_variable)
     }
 
     /// Calls `note` to record why the search skipped a definition below the last statement on the search path.
-    pub(super) fn leave_out(&mut self, note: impl FnOnce(&mut LeftOut)) {
+    pub(super) fn record_pruning(&mut self, note: impl FnOnce(&mut Pruning)) {
         if let Some(step) = self.path.last_mut() {
-            note(&mut step.left_out);
+            note(&mut step.pruning);
         }
     }
 
@@ -149,38 +149,38 @@ impl SearchState {
         let height = self.path.len();
         self.level[step.node] = None;
         if let Some(variable) = step.variable {
-            self.defined_at[variable] = step.defined_before;
+            self.defined_at[variable] = step.previous_definition_level;
         }
         // The step's own level is irrelevant to the steps above it.
-        remove(&mut step.left_out.history, height);
-        remove(&mut step.left_out.cycles, height);
+        remove(&mut step.pruning.earlier_values, height);
+        remove(&mut step.pruning.cycles, height);
         for (node, distance) in std::mem::take(&mut step.waiting) {
-            self.released(node, distance, height, &step.left_out);
+            self.release(node, distance, height, &step.pruning);
         }
-        self.wait(step.node, step.distance, step.left_out.clone());
-        self.leave_out(|pruning| pruning.join(&step.left_out));
+        self.wait_for_ancestor(step.node, step.distance, step.pruning.clone());
+        self.record_pruning(|pruning| pruning.join(&step.pruning));
     }
 
     /// Updates an incompletely searched statement after the ancestor at level `height`, which caused the pruning, has
     /// left the path. Definitions that were skipped because of that ancestor may now be searched. If a cycle led back
     /// to the ancestor, the statement is as complete as the ancestor was.
-    fn released(&mut self, node: FlowNodeId, distance: DistanceId, height: usize, left: &LeftOut) {
-        let visit = self.met[node].iter_mut().find(|visit| visit.distance == distance);
+    fn release(&mut self, node: FlowNodeId, distance: DistanceId, height: usize, left: &Pruning) {
+        let visit = self.visits[node].iter_mut().find(|visit| visit.distance == distance);
         let Some(mut below) = visit.and_then(|visit| visit.searched.take()) else { return };
-        if remove(&mut below.history, height) {
+        if remove(&mut below.earlier_values, height) {
             return;
         }
         remove(&mut below.cycles, height);
         below.join(left);
-        self.wait(node, distance, below);
+        self.wait_for_ancestor(node, distance, below);
     }
 
     /// Records that the search below a statement, at an iteration distance, was incomplete for the reasons in
     /// `pruning`. The record is updated when the deepest ancestor among those reasons leaves the search path.
-    fn wait(&mut self, node: FlowNodeId, distance: DistanceId, pruning: LeftOut) {
-        if let Some(deepest) = pruning.deepest() {
+    fn wait_for_ancestor(&mut self, node: FlowNodeId, distance: DistanceId, pruning: Pruning) {
+        if let Some(deepest) = pruning.deepest_ancestor() {
             self.path[deepest].waiting.push((node, distance));
         }
-        self.note_searched(node, distance, Some(pruning));
+        self.record_searched(node, distance, Some(pruning));
     }
 }

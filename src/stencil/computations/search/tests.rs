@@ -18,19 +18,19 @@ use proptest::test_runner::TestRunner;
 use crate::computations::called::{CallReads, SubroutineCall};
 use crate::computations::search::distances::add;
 use crate::computations::search::*;
-use crate::computations::{NoLibrary, each_unit};
+use crate::computations::{NoLibrary, for_each_unit};
 use crate::indices::Distance;
 
 /// The maximum number of statements that the oracle visits for one root.
-const STEPS: usize = 3_000;
+const MAX_STEPS: usize = 3_000;
 
 /// A program: the statements before, inside and after the outer loop.
 #[derive(Clone, Debug)]
 struct Program {
     scalars: usize,
-    before: Vec<Assigned>,
+    before: Vec<Assignment>,
     body: Body,
-    after: Vec<Assigned>,
+    after: Vec<Assignment>,
     /// The number of the scalar that is assigned to an array element at the end of the loop body.
     result: usize,
 }
@@ -45,15 +45,15 @@ struct Body {
 
 #[derive(Clone, Debug)]
 enum Item {
-    Always(Assigned),
-    Perhaps(Assigned),
-    Branches(Vec<Assigned>, Vec<Assigned>),
+    Always(Assignment),
+    Conditional(Assignment),
+    Branches(Vec<Assignment>, Vec<Assignment>),
     Loop(Body),
 }
 
 /// An assignment to a scalar that reads some scalars.
 #[derive(Clone, Debug)]
-struct Assigned {
+struct Assignment {
     target: usize,
     operands: Vec<usize>,
     is_accumulation: bool,
@@ -67,17 +67,17 @@ struct Assigned {
 enum Form {
     Assignment,
     /// A call of `pick`, whose result depends on the first scalar but not on the second.
-    Known,
+    KnownCall,
     /// A call of an unknown procedure, which may change each of its arguments.
-    Unknown,
+    UnknownCall,
 }
 
-fn assigned() -> impl Strategy<Value = Assigned> {
+fn assignment() -> impl Strategy<Value = Assignment> {
     let count = prop_oneof![1 => Just(0..=0), 6 => Just(1..=3)];
     let operands = count.prop_flat_map(|count| prop::collection::vec(0..8_usize, count));
-    let form = prop_oneof![10 => Just(Form::Assignment), 2 => Just(Form::Known), 1 => Just(Form::Unknown)];
+    let form = prop_oneof![10 => Just(Form::Assignment), 2 => Just(Form::KnownCall), 1 => Just(Form::UnknownCall)];
     (0..8_usize, operands, prop::bool::weighted(0.15), prop::bool::weighted(0.2), form).prop_map(
-        |(target, operands, is_accumulation, is_fixed, form)| Assigned {
+        |(target, operands, is_accumulation, is_fixed, form)| Assignment {
             target,
             operands,
             is_accumulation,
@@ -87,15 +87,15 @@ fn assigned() -> impl Strategy<Value = Assigned> {
     )
 }
 
-fn assignments(max_count: usize) -> impl Strategy<Value = Vec<Assigned>> {
-    prop::collection::vec(assigned(), 0..=max_count)
+fn assignments(max_count: usize) -> impl Strategy<Value = Vec<Assignment>> {
+    prop::collection::vec(assignment(), 0..=max_count)
 }
 
 /// Generates a loop body, with nested bodies up to the given depth.
 fn body(items: std::ops::Range<usize>, depth: u32) -> BoxedStrategy<Body> {
     let simple = prop_oneof![
-        6 => assigned().prop_map(Item::Always),
-        2 => assigned().prop_map(Item::Perhaps),
+        6 => assignment().prop_map(Item::Always),
+        2 => assignment().prop_map(Item::Conditional),
         1 => (assignments(2), assignments(2)).prop_map(|(then_branch, else_branch)| Item::Branches(then_branch, else_branch)),
     ];
     let item = match depth {
@@ -126,22 +126,22 @@ struct Writer {
 }
 
 impl Writer {
-    fn line(&mut self, line: std::fmt::Arguments<'_>) {
+    fn write_line(&mut self, line: std::fmt::Arguments<'_>) {
         writeln!(self.text, "{line}").expect("writing to a string does not fail");
     }
 
-    fn assigned(&mut self, assigned: &Assigned, condition: &str) {
+    fn write_assignment(&mut self, assigned: &Assignment, condition: &str) {
         self.assignments += 1;
         let target = assigned.target % self.scalars;
         let read = format!("a({}{})", if assigned.is_fixed { "" } else { "i+" }, self.assignments);
         let name = match assigned.form {
             Form::Assignment => None,
-            Form::Known => Some("pick"),
-            Form::Unknown => Some("other"),
+            Form::KnownCall => Some("pick"),
+            Form::UnknownCall => Some("other"),
         };
         if let Some(name) = name {
             let operand = |index: usize| assigned.operands.get(index).map_or(0, |operand| operand % self.scalars);
-            return self.line(format_args!(
+            return self.write_line(format_args!(
                 "{condition}call {name}({read}, x{}, x{}, x{target})",
                 operand(0),
                 operand(1)
@@ -152,20 +152,20 @@ impl Writer {
         for operand in assigned.operands.iter().map(|operand| operand % self.scalars).chain(accumulator) {
             line += &format!(" + x{operand}");
         }
-        self.line(format_args!("{line}"));
+        self.write_line(format_args!("{line}"));
     }
 
-    fn all_assigned(&mut self, assignments: &[Assigned]) {
-        assignments.iter().for_each(|assigned| self.assigned(assigned, ""));
+    fn write_assignments(&mut self, assignments: &[Assignment]) {
+        assignments.iter().for_each(|assigned| self.write_assignment(assigned, ""));
     }
 
     /// Writes a loop body. If `result` is given, the body ends by assigning that scalar to an array element.
-    fn body(&mut self, body: &Body, result: Option<usize>) {
+    fn write_body(&mut self, body: &Body, result: Option<usize>) {
         let variable = ["i", "j"].get(self.loops).filter(|_| body.is_counted);
         self.loops += 1;
         match variable {
-            Some(variable) => self.line(format_args!("do {variable} = 2, n")),
-            None => self.line(format_args!("do while (k > 0)")),
+            Some(variable) => self.write_line(format_args!("do {variable} = 2, n")),
+            None => self.write_line(format_args!("do while (k > 0)")),
         }
         // The positions before, between and after the items. Each jump target gets a label.
         let (first_label, position_count) = (10 * (self.labels + 1), body.items.len() + 1);
@@ -173,29 +173,29 @@ impl Writer {
         let jumps: Vec<_> = body.jumps.iter().map(|&(from, to)| (from % position_count, to % position_count)).collect();
         for position in 0..position_count {
             if jumps.iter().any(|&(_, to)| to == position) {
-                self.line(format_args!("{} continue", first_label + 10 * position));
+                self.write_line(format_args!("{} continue", first_label + 10 * position));
             }
             for &(_, to) in jumps.iter().filter(|&&(from, _)| from == position) {
-                self.line(format_args!("if (k > {position}) goto {}", first_label + 10 * to));
+                self.write_line(format_args!("if (k > {position}) goto {}", first_label + 10 * to));
             }
             match body.items.get(position) {
-                Some(Item::Always(assigned)) => self.assigned(assigned, ""),
-                Some(Item::Perhaps(assigned)) => self.assigned(assigned, "if (k > 3) "),
+                Some(Item::Always(assigned)) => self.write_assignment(assigned, ""),
+                Some(Item::Conditional(assigned)) => self.write_assignment(assigned, "if (k > 3) "),
                 Some(Item::Branches(then_branch, else_branch)) => {
-                    self.line(format_args!("if (k > 5) then"));
-                    self.all_assigned(then_branch);
-                    self.line(format_args!("else"));
-                    self.all_assigned(else_branch);
-                    self.line(format_args!("end if"));
+                    self.write_line(format_args!("if (k > 5) then"));
+                    self.write_assignments(then_branch);
+                    self.write_line(format_args!("else"));
+                    self.write_assignments(else_branch);
+                    self.write_line(format_args!("end if"));
                 }
-                Some(Item::Loop(inner)) => self.body(inner, None),
+                Some(Item::Loop(inner)) => self.write_body(inner, None),
                 None => {}
             }
         }
         if let Some(result) = result {
-            self.line(format_args!("b(i) = x{}", result % self.scalars));
+            self.write_line(format_args!("b(i) = x{}", result % self.scalars));
         }
-        self.line(format_args!("end do"));
+        self.write_line(format_args!("end do"));
         self.loops -= 1;
     }
 }
@@ -203,21 +203,21 @@ impl Writer {
 impl Program {
     fn text(&self) -> String {
         let mut writer = Writer { text: String::new(), scalars: self.scalars, assignments: 0, labels: 0, loops: 0 };
-        writer.line(format_args!("subroutine s(a, b, n, k)"));
-        writer.line(format_args!("integer :: n, k, i, j"));
+        writer.write_line(format_args!("subroutine s(a, b, n, k)"));
+        writer.write_line(format_args!("integer :: n, k, i, j"));
         let names: Vec<String> = (0..self.scalars).map(|scalar| format!("x{scalar}")).collect();
-        writer.line(format_args!("real :: a(n), b(n), {}", names.join(", ")));
-        writer.all_assigned(&self.before);
-        writer.body(&self.body, Some(self.result));
-        writer.all_assigned(&self.after);
-        writer.line(format_args!("end"));
-        writer.line(format_args!("subroutine pick(u, v, w, r)\nreal :: u, v, w, r\nr = u + v\nend"));
+        writer.write_line(format_args!("real :: a(n), b(n), {}", names.join(", ")));
+        writer.write_assignments(&self.before);
+        writer.write_body(&self.body, Some(self.result));
+        writer.write_assignments(&self.after);
+        writer.write_line(format_args!("end"));
+        writer.write_line(format_args!("subroutine pick(u, v, w, r)\nreal :: u, v, w, r\nr = u + v\nend"));
         writer.text
     }
 }
 
 /// The nodes that flow to a root, with their distances.
-type Flowing = BTreeSet<(FlowNodeId, Distance)>;
+type FlowingNodes = BTreeSet<(FlowNodeId, Distance)>;
 
 /// The oracle, which follows every data-flow path from one root that the rules of the search allow.
 struct AllPaths<'a, 't> {
@@ -228,7 +228,7 @@ struct AllPaths<'a, 't> {
     nodes: Nodes,
     /// The nodes from the root to the current one, each with the variable that it defines.
     path: Vec<(FlowNodeId, Option<VariableId>)>,
-    flowing: Flowing,
+    flowing: FlowingNodes,
     /// The nodes that flow into unknown calls.
     passed_to_unknown: BTreeSet<FlowNodeId>,
     steps: usize,
@@ -249,7 +249,7 @@ impl<'a, 't> AllPaths<'a, 't> {
     }
 
     /// Returns the nodes that flow to the root at a position, or `None` if there are too many paths.
-    fn flowing(&mut self, root: FlowPosition, variable: Option<VariableId>) -> Option<Flowing> {
+    fn flowing(&mut self, root: FlowPosition, variable: Option<VariableId>) -> Option<FlowingNodes> {
         (self.path, self.flowing, self.passed_to_unknown, self.steps) =
             (Vec::new(), BTreeSet::new(), BTreeSet::new(), 0);
         self.follow(self.nodes.statement(root), variable, &Distance::new())?;
@@ -262,7 +262,7 @@ impl<'a, 't> AllPaths<'a, 't> {
         let mut pending = vec![from];
         while let Some(node) = pending.pop() {
             let reaching = self.reaching(node);
-            let below = reaching.hops.iter().map(|hop| hop.node).filter(|below| candidates.contains(below));
+            let below = reaching.edges.iter().map(|hop| hop.node).filter(|below| candidates.contains(below));
             pending.extend(below.filter(|&below| visited_nodes.insert(below)));
         }
         visited_nodes
@@ -271,32 +271,41 @@ impl<'a, 't> AllPaths<'a, 't> {
     /// Returns the definitions that reach a node.
     fn reaching(&mut self, node: FlowNodeId) -> Rc<Inflow> {
         let flow_node = self.nodes.get(node);
-        let input_scalars = self.known(node).map(|call_reads| call_reads.taken);
-        let find = || Rc::new(reaching(self.unit, &self.nodes, flow_node, input_scalars.as_ref(), &mut self.distances));
+        let input_scalars = self.known_call_reads(node).map(|call_reads| call_reads.input_scalars);
+        let find = || {
+            Rc::new(reaching_definitions(
+                self.unit,
+                &self.nodes,
+                flow_node,
+                input_scalars.as_ref(),
+                &mut self.distances,
+            ))
+        };
         Rc::clone(self.reaching.entry(node).or_insert_with(find))
     }
 
     /// Returns the reads of a node that is a call with known reads.
-    fn known(&self, node: FlowNodeId) -> Option<CallReads> {
-        let FlowNode::Called(position, variable) = self.nodes.get(node) else { return None };
-        SubroutineCall::at_position(self.unit, position, variable)?.known(variable)
+    fn known_call_reads(&self, node: FlowNodeId) -> Option<CallReads> {
+        let FlowNode::CallResult(position, variable) = self.nodes.get(node) else { return None };
+        SubroutineCall::at_position(self.unit, position, variable)?.reads_flowing_into(variable)
     }
 
     fn is_unknown_call(&self, node: FlowNodeId) -> bool {
-        matches!(self.nodes.get(node), FlowNode::Called(..)) && self.known(node).is_none()
+        matches!(self.nodes.get(node), FlowNode::CallResult(..)) && self.known_call_reads(node).is_none()
     }
 
     /// Returns the array reads in the statement of a node.
     fn reads(&self, node: FlowNodeId) -> Vec<ArrayReference> {
         let position = self.nodes.get(node).position();
         match self.nodes.get(node) {
-            FlowNode::Called(_, variable) if self.is_unknown_call(node) => {
+            FlowNode::CallResult(_, variable) if self.is_unknown_call(node) => {
                 passed_reads(self.unit, position, SubroutineCall::at_position(self.unit, position, variable).as_ref())
             }
-            FlowNode::Called(..) => self.known(node).unwrap_or_default().reads,
-            FlowNode::Statement(_) | FlowNode::Returned(..) => {
+            FlowNode::CallResult(..) => self.known_call_reads(node).unwrap_or_default().reads,
+            FlowNode::Statement(_) | FlowNode::ReturnedValue(..) => {
                 let assignment = self.unit.values.assignment(position);
-                assignment.map_or(Vec::new(), |(target, value)| references(self.unit, position, target, value).1)
+                assignment
+                    .map_or(Vec::new(), |(target, value)| assignment_references(self.unit, position, target, value).1)
             }
         }
     }
@@ -306,16 +315,16 @@ impl<'a, 't> AllPaths<'a, 't> {
     fn belonging(&self, root: FlowPosition, node: FlowNodeId) -> (bool, bool) {
         let position = self.nodes.get(node).position();
         let memberships =
-            self.reads(node).iter().map(|read| belongs(self.unit, root, position, read)).collect::<Vec<_>>();
+            self.reads(node).iter().map(|read| belongs_to_root(self.unit, root, position, read)).collect::<Vec<_>>();
         (memberships.contains(&true), !memberships.contains(&false))
     }
 
     /// Records all nodes from which a path leads into an unknown call.
-    fn pass_to_unknown(&mut self, call: FlowNodeId) {
+    fn mark_passed_to_unknown(&mut self, call: FlowNodeId) {
         let mut pending = vec![call];
         while let Some(node) = pending.pop() {
             if self.passed_to_unknown.insert(node) {
-                pending.extend(self.reaching(node).hops.iter().map(|hop| hop.node));
+                pending.extend(self.reaching(node).edges.iter().map(|hop| hop.node));
             }
         }
     }
@@ -323,16 +332,16 @@ impl<'a, 't> AllPaths<'a, 't> {
     /// Puts a node on the path, and follows every definition that reaches it.
     fn follow(&mut self, node: FlowNodeId, variable: Option<VariableId>, distance: &Distance) -> Option<()> {
         self.steps += 1;
-        if self.steps > STEPS {
+        if self.steps > MAX_STEPS {
             return None;
         }
         if self.is_unknown_call(node) {
-            self.pass_to_unknown(node);
+            self.mark_passed_to_unknown(node);
             return Some(());
         }
         self.flowing.insert((node, distance.clone()));
         self.path.push((node, variable));
-        for hop in &self.reaching(node).hops {
+        for hop in &self.reaching(node).edges {
             let hop_distance = self.distances.get(hop.distance);
             let is_defined = self.path.iter().any(|&(_, variable)| variable == Some(hop.variable));
             let is_on_path = self.path.iter().any(|&(node, _)| node == hop.node);
@@ -360,7 +369,7 @@ fn compare(text: &str, paper: bool, tally: &Tally) -> Result<(), String> {
     let index = ModuleIndex::new(names::summarise(&tree));
     let resolved = names::resolve(&tree, &index);
     let mut result = Ok(());
-    each_unit(
+    for_each_unit(
         &tree,
         &resolved,
         paper,

@@ -9,7 +9,7 @@ fn text_of(source: &str) -> SpecificationText {
     for line in source.split_inclusive('\n') {
         let sign = line.find(['!', 'c']).expect("a comment") + 1;
         let text = line[sign..].trim_end_matches('\n').as_bytes();
-        comments.push(CommentText { text, start: (start + sign) as u32, own_line: true, statements_before: 0 });
+        comments.push(CommentText { text, start: (start + sign) as u32, has_own_line: true, statements_before: 0 });
         start += line.len();
     }
     specification_texts(&comments).pop().expect("a specification")

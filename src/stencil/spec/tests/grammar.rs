@@ -100,7 +100,7 @@ struct Generator<'a> {
 }
 
 impl Generator<'_> {
-    fn below(&mut self, limit: usize) -> usize {
+    fn random_below(&mut self, limit: usize) -> usize {
         (self.rng.next_u32() as usize) % limit
     }
 
@@ -122,11 +122,11 @@ impl Generator<'_> {
             Expression::Choice(alternatives) => {
                 // The alternatives that do not recurse come last.
                 let first = if depth > 12 { alternatives.len() - 1 } else { 0 };
-                let choice = first + self.below(alternatives.len() - first);
+                let choice = first + self.random_below(alternatives.len() - first);
                 self.derive(&alternatives[choice], depth, tokens);
             }
             Expression::Optional(inner) => {
-                if self.below(2) == 0 {
+                if self.random_below(2) == 0 {
                     self.derive(inner, depth, tokens);
                 }
             }
@@ -135,18 +135,18 @@ impl Generator<'_> {
                 for part in parts {
                     let mut part_tokens = Vec::new();
                     self.derive(part, depth, &mut part_tokens);
-                    let position = self.below(derived.len() + 1);
+                    let position = self.random_below(derived.len() + 1);
                     derived.insert(position, part_tokens);
                 }
                 derived.retain(|part_tokens| !part_tokens.is_empty());
                 for (position, part_tokens) in derived.into_iter().enumerate() {
-                    tokens.extend((position > 0 && self.below(2) == 0).then(|| ",".to_owned()));
+                    tokens.extend((position > 0 && self.random_below(2) == 0).then(|| ",".to_owned()));
                     tokens.extend(part_tokens);
                 }
             }
             Expression::Repeated(inner) => {
                 let limit = if depth > 12 { 1 } else { 3 };
-                for _ in 0..self.below(limit) {
+                for _ in 0..self.random_below(limit) {
                     self.derive(inner, depth, tokens);
                 }
             }
@@ -161,8 +161,8 @@ impl Generator<'_> {
                 character.is_some_and(|character| character.is_ascii_alphanumeric() || character == '_')
             };
             let needs_blank = is_word(text.chars().last()) && is_word(token.chars().next());
-            text.push_str(&" ".repeat(usize::from(needs_blank) + self.below(2)));
-            let capital = self.below(4) == 0;
+            text.push_str(&" ".repeat(usize::from(needs_blank) + self.random_below(2)));
+            let capital = self.random_below(4) == 0;
             text.push_str(&if capital { token.to_ascii_uppercase() } else { token.clone() });
         }
         text
@@ -182,12 +182,12 @@ fn sentences_of_the_grammar_are_read_and_broken_ones_refused_inside_the_line() {
         let text = generator.spell(&tokens);
         parse(text.as_bytes()).unwrap_or_else(|error| panic!("{text}\n{error} at {}", error.offset));
         read += 1;
-        let position = generator.below(tokens.len());
-        match generator.below(3) {
+        let position = generator.random_below(tokens.len());
+        match generator.random_below(3) {
             0 => drop(tokens.remove(position)),
             1 => tokens.insert(
                 position,
-                ["::", "(", ")", "+", "*", "=", "%", "0", "depth", "?"][generator.below(10)].to_owned(),
+                ["::", "(", ")", "+", "*", "=", "%", "0", "depth", "?"][generator.random_below(10)].to_owned(),
             ),
             _ => tokens.truncate(position),
         }

@@ -1,6 +1,6 @@
 //! Tests that printed specifications parse back to the same tree, and that old keywords keep their meaning.
 
-use camfort_math::region::{DecodedIndex, Direction, HIGHEST_DIMENSION, Interval};
+use camfort_math::region::{DecodedIndex, Direction, Interval, MAX_DIMENSION};
 use proptest::prelude::*;
 
 use crate::spec::{
@@ -9,33 +9,35 @@ use crate::spec::{
 };
 
 /// Returns a specification's syntax tree with the text offsets removed, so that trees can be compared.
-fn without_places(line: SpecificationLine) -> SpecificationLine {
+fn without_offsets(line: SpecificationLine) -> SpecificationLine {
     let name = |name: SpelledName| SpelledName::new(name.text);
     match line {
         SpecificationLine::Declaration(declaration) => SpecificationLine::Declaration(RegionDeclaration {
             name: name(declaration.name),
-            region: placeless(declaration.region),
+            region: region_without_offsets(declaration.region),
         }),
         SpecificationLine::Specification(specification) => SpecificationLine::Specification(Specification {
-            region: placeless(specification.region),
+            region: region_without_offsets(specification.region),
             variables: specification.variables.into_iter().map(name).collect(),
             ..specification
         }),
     }
 }
 
-fn placeless(region: Region) -> Region {
+fn region_without_offsets(region: Region) -> Region {
     match region {
         Region::Constant(constant) => {
             let placeless_constant = match constant.index_name() {
-                Some(name) => RegionConstant::named(SpelledName::new(name.text.clone()), constant.dimension(), 0),
+                Some(name) => {
+                    RegionConstant::for_named_index(SpelledName::new(name.text.clone()), constant.dimension(), 0)
+                }
                 None => RegionConstant::new(constant.interval(), constant.dimension(), 0),
             };
             Region::Constant(placeless_constant.expect("it was one before"))
         }
         Region::Variable(name) => Region::Variable(SpelledName::new(name.text)),
-        Region::Sum(operands) => Region::Sum(operands.into_iter().map(placeless).collect()),
-        Region::Product(operands) => Region::Product(operands.into_iter().map(placeless).collect()),
+        Region::Sum(operands) => Region::Sum(operands.into_iter().map(region_without_offsets).collect()),
+        Region::Product(operands) => Region::Product(operands.into_iter().map(region_without_offsets).collect()),
     }
 }
 
@@ -69,18 +71,18 @@ fn constant(is_directed: bool) -> impl Strategy<Value = Region> {
     ];
     let direction = prop_oneof![
         3 => Just(Direction::Usual),
-        u32::from(is_directed) => (1usize..=HIGHEST_DIMENSION).prop_map(Direction::Along),
+        u32::from(is_directed) => (1usize..=MAX_DIMENSION).prop_map(Direction::Along),
         u32::from(is_directed) => Just(Direction::Free),
     ];
-    let fixed = prop_oneof![(-50i64..50).prop_map(DecodedIndex::Fixed), Just(DecodedIndex::SomeFixed)];
+    let fixed = prop_oneof![(-50i64..50).prop_map(DecodedIndex::Fixed), Just(DecodedIndex::UnknownFixed)];
     let interval = prop_oneof![
-        4 => (offsets, direction).prop_map(|(offsets, direction)| offsets.along(direction).expect("valid")),
+        4 => (offsets, direction).prop_map(|(offsets, direction)| offsets.with_direction(direction).expect("valid")),
         1 => fixed.prop_map(Interval::from_index),
     ];
     prop_oneof![
         5 => (interval, 1usize..=15).prop_map(|(interval, dimension)| RegionConstant::new(interval, dimension, 0)),
         1 => ("[A-Za-z][A-Za-z0-9_]{0,5}", 1usize..=15)
-            .prop_map(|(name, dimension)| RegionConstant::named(SpelledName::new(name), dimension, 0)),
+            .prop_map(|(name, dimension)| RegionConstant::for_named_index(SpelledName::new(name), dimension, 0)),
     ]
     .prop_map(|constant| Region::Constant(constant.expect("printable")))
 }
@@ -118,7 +120,7 @@ proptest! {
     fn printed_text_parses_back(line in line()) {
         let text = line.to_string();
         let parsed = parse(text.as_bytes()).map_err(|error| TestCaseError::fail(format!("{text}: {error}")))?;
-        prop_assert_eq!(without_places(parsed.line), line);
+        prop_assert_eq!(without_offsets(parsed.line), line);
         prop_assert!(parsed.old_spellings.is_empty());
     }
 }

@@ -7,9 +7,9 @@
 
 use smallvec::SmallVec;
 
-use super::bracketed::{array_constructor, bracketed};
+use super::bracketed::{array_constructor, parenthesised_expression};
 use super::lexical::{Input, ParseContext, Parsed, fail, identifier, parenthesised};
-use super::literal::{character, logical, named_constant_prefix, number};
+use super::literal::{character, logical, number, prefixed_constant};
 use super::reference::{argument_list, reference};
 use crate::ast::expression::{BinaryOperator, Expression, ExpressionKind, LiteralKind, Operations, UnaryOperator};
 
@@ -41,14 +41,14 @@ pub(crate) fn operand<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i,
 /// An operator that waits for its last operand. Each operator binds more tightly than the operator below it on the
 /// stack.
 enum PendingOperator<'i> {
-    /// A prefix operator. Its operand extends over the following operators of precedence `floor` or higher.
-    Unary { start: Input<'i>, operator: UnaryOperator, floor: u8 },
+    /// A prefix operator. Its operand extends over the following operators of precedence `min_precedence` or higher.
+    Unary { start: Input<'i>, operator: UnaryOperator, min_precedence: u8 },
     /// A chain of binary operators of one precedence level. Only the last operator still lacks its right operand.
-    Binary { start: Input<'i>, operations: Box<Operations>, operator: BinaryOperator, level: u8 },
+    Binary { start: Input<'i>, operations: Box<Operations>, operator: BinaryOperator, precedence: u8 },
 }
 
 /// The left operand of an operator.
-enum Left {
+enum LeftOperand {
     /// A plain operand. The operator starts a new chain of operations.
     Operand(Expression),
     /// A chain of operations of the operator's own precedence level, which the operator extends.
@@ -56,7 +56,7 @@ enum Left {
 }
 
 /// The pending operators, innermost last. There are rarely more than two.
-type Stack<'i> = SmallVec<[PendingOperator<'i>; 2]>;
+type OperatorStack<'i> = SmallVec<[PendingOperator<'i>; 2]>;
 
 /// Parses an expression up to the first binary operator whose precedence is below `floor`. It uses an explicit stack,
 /// so only parentheses recurse.
@@ -79,21 +79,21 @@ fn operation<'i>(
     first: Option<(Input<'i>, Expression)>,
     floor: u8,
 ) -> Parsed<'i, Expression> {
-    let mut waiting = Stack::new();
+    let mut waiting = OperatorStack::new();
     let mut start = input;
     let mut parsed_operand = first;
     loop {
         let inner_floor = match waiting.last() {
             None => floor,
-            Some(PendingOperator::Unary { floor, .. }) => *floor,
-            Some(PendingOperator::Binary { level, .. }) => level + 1,
+            Some(PendingOperator::Unary { min_precedence: floor, .. }) => *floor,
+            Some(PendingOperator::Binary { precedence: level, .. }) => level + 1,
         };
         let (rest, value) = match parsed_operand.take() {
             Some(operand) => operand,
             None => {
                 if let Some((operator, floor, after)) = prefix_operator(cx, start, inner_floor) {
                     cx.descend(start)?;
-                    waiting.push(PendingOperator::Unary { start, operator, floor });
+                    waiting.push(PendingOperator::Unary { start, operator, min_precedence: floor });
                     start = after;
                     continue;
                 }
@@ -106,16 +106,16 @@ fn operation<'i>(
         match next {
             Some((level, operator, after)) if level >= floor || !waiting.is_empty() => {
                 let operations = match left {
-                    Left::Operand(first) => Box::new(Operations { first, rest: SmallVec::new() }),
-                    Left::Operations(operations) => operations,
+                    LeftOperand::Operand(first) => Box::new(Operations { first, rest: SmallVec::new() }),
+                    LeftOperand::Operations(operations) => operations,
                 };
-                waiting.push(PendingOperator::Binary { start: begin, operations, operator, level });
+                waiting.push(PendingOperator::Binary { start: begin, operations, operator, precedence: level });
                 start = after;
             }
             _ => {
                 let value = match left {
-                    Left::Operand(value) => value,
-                    Left::Operations(operations) => node(cx, begin, rest, operations),
+                    LeftOperand::Operand(value) => value,
+                    LeftOperand::Operations(operations) => operations_node(cx, begin, rest, operations),
                 };
                 return Ok((rest, value));
             }
@@ -134,25 +134,25 @@ struct Operand<'i> {
 /// operator's precedence counts as 0. Returns that operator's left operand and the position where the operand starts.
 fn reduce<'i>(
     cx: &ParseContext<'_>,
-    waiting: &mut Stack<'i>,
+    waiting: &mut OperatorStack<'i>,
     operand: Operand<'i>,
     next_level: u8,
-) -> (Left, Input<'i>) {
+) -> (LeftOperand, Input<'i>) {
     let Operand { mut value, start: mut begin, rest } = operand;
     while let Some(top) = waiting.pop() {
         match top {
-            PendingOperator::Unary { start, operator, floor } if next_level < floor => {
+            PendingOperator::Unary { start, operator, min_precedence: floor } if next_level < floor => {
                 cx.ascend(1);
                 let kind = ExpressionKind::Unary(operator, Box::new(value));
                 value = Expression { kind, span: cx.span(start, rest) };
                 begin = start;
             }
-            PendingOperator::Binary { start, mut operations, operator, level } if next_level <= level => {
+            PendingOperator::Binary { start, mut operations, operator, precedence: level } if next_level <= level => {
                 operations.rest.push((operator, value));
                 if next_level == level {
-                    return (Left::Operations(operations), start);
+                    return (LeftOperand::Operations(operations), start);
                 }
-                value = node(cx, start, rest, operations);
+                value = operations_node(cx, start, rest, operations);
                 begin = start;
             }
             tighter => {
@@ -161,11 +161,16 @@ fn reduce<'i>(
             }
         }
     }
-    (Left::Operand(value), begin)
+    (LeftOperand::Operand(value), begin)
 }
 
 /// Builds the expression node for a finished chain of operations.
-fn node(cx: &ParseContext<'_>, start: Input<'_>, rest: Input<'_>, operations: Box<Operations>) -> Expression {
+fn operations_node(
+    cx: &ParseContext<'_>,
+    start: Input<'_>,
+    rest: Input<'_>,
+    operations: Box<Operations>,
+) -> Expression {
     Expression { kind: ExpressionKind::Binary(operations), span: cx.span(start, rest) }
 }
 
@@ -205,7 +210,7 @@ fn primary<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Expression
         Some(b'(') if input.starts_with(b"(/") && !input.starts_with(b"(/=") => {
             array_constructor(cx, input, "(/", "/)")
         }
-        Some(b'(') => bracketed(cx, input),
+        Some(b'(') => parenthesised_expression(cx, input),
         Some(b'[') => array_constructor(cx, input, "[", "]"),
         Some(b'0'..=b'9') => substring(cx, input, number(cx, input)),
         Some(b'.') => match dotted_name(input) {
@@ -241,7 +246,7 @@ fn designator<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Express
     }
     let (rest, value) = reference(cx, input)?;
     if matches!(rest.first(), Some(b'\'' | b'"'))
-        && let Some(constant) = named_constant_prefix(cx, input)
+        && let Some(constant) = prefixed_constant(cx, input)
     {
         return substring(cx, input, constant);
     }

@@ -11,7 +11,7 @@ use crate::print::{Style, expression_text};
 use crate::testing::with_cooked;
 
 /// Parses an expression and returns text that shows its structure, or the error message.
-fn understood(text: &str) -> String {
+fn parsed_text(text: &str) -> String {
     with_cooked(SourceForm::Free, text, |cx, input| match expression(cx, input) {
         Ok((rest, value)) => {
             let tree = expression_text(&value, &cx.names.borrow(), Style::Bracketed);
@@ -28,7 +28,7 @@ fn understood(text: &str) -> String {
 #[track_caller]
 fn check(cases: &[(&str, &str)]) {
     for (text, expected) in cases {
-        assert_eq!(&understood(text), expected, "{text}");
+        assert_eq!(&parsed_text(text), expected, "{text}");
     }
 }
 
@@ -191,11 +191,11 @@ fn spans_exclude_the_blank_after_a_name() {
 fn depth_is_bounded_and_length_is_not() {
     let _limit = timeout::time_limit();
     let nested_text = format!("{}a{}", "(".repeat(20_000), ")".repeat(20_000));
-    assert_eq!(understood(&nested_text), "expected at most 200 nested parentheses at 201");
-    assert_eq!(understood(&"-".repeat(20_000)), "expected at most 200 nested parentheses at 200");
-    assert_eq!(understood(&".not.".repeat(20_000)), "expected at most 200 nested parentheses at 1000");
+    assert_eq!(parsed_text(&nested_text), "expected at most 200 nested parentheses at 201");
+    assert_eq!(parsed_text(&"-".repeat(20_000)), "expected at most 200 nested parentheses at 200");
+    assert_eq!(parsed_text(&".not.".repeat(20_000)), "expected at most 200 nested parentheses at 1000");
     let climbing = "x.o.a.eqv.b.or.c.and.d==e//f+g*h**(".repeat(300);
-    assert!(understood(&climbing).starts_with("expected at most 200"));
+    assert!(parsed_text(&climbing).starts_with("expected at most 200"));
     let long = format!("a{}", "+b*c".repeat(150_000));
     let terms = with_cooked(SourceForm::Free, &long, |cx, input| match expression(cx, input) {
         Ok((_, Expression { kind: ExpressionKind::Binary(operations), .. })) => operations.rest.len(),

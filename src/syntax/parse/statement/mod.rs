@@ -4,20 +4,20 @@
 //! leading keyword to exactly one parser. If that parser fails, the result is [`StatementKind::Unparsed`], with the
 //! position and the expected text.
 
-use camfort_source::{HIDDEN_STATEMENT, LogicalStatement};
+use camfort_source::{LogicalStatement, UNKNOWN_STATEMENT};
 
 use super::assignment::{assignment, elsewhere, forall, where_statement};
 use super::classify::is_assignment;
 use super::declaration::{declaration_by_macro, specification_statement};
 use super::end::{end_ahead, end_statement};
 use super::lexical::{
-    Input, ParseContext, Parsed, ParserError, blank, end_of_statement, fail, identifier, word_length,
+    Input, ParseContext, Parsed, ParserError, end_of_statement, fail, identifier, skip_blank, word_length,
 };
-use super::lookahead::{Lookahead, any, bracket, end, end_or_bracket, not_double, number, output_list};
+use super::lookahead::{Lookahead, any, end, end_or_parenthesis, not_double, number, output_list, parenthesis};
 use super::reference::reference;
 use super::{allocation, control, do_loop, format, image, io, select};
 use crate::ast::names::Identifier;
-use crate::ast::statement::{EndOf, Statement, StatementKind};
+use crate::ast::statement::{EndKind, Statement, StatementKind};
 
 /// A parser of the text after a keyword.
 type StatementParser = for<'a, 'c, 'i> fn(&'a ParseContext<'c>, Input<'i>) -> Parsed<'i, StatementKind>;
@@ -27,83 +27,83 @@ type StatementKeyword = (&'static str, Lookahead, StatementParser);
 
 /// Returns the keywords of the executable statements that begin with `first_letter`. If one keyword is a prefix of
 /// another, the longer comes first.
-fn leads(first_letter: u8) -> &'static [StatementKeyword] {
+fn executable_keywords(first_letter: u8) -> &'static [StatementKeyword] {
     match first_letter {
         b'a' => &[
-            ("allocate", bracket, allocation::allocate),
+            ("allocate", parenthesis, allocation::allocate),
             ("assign", number, control::assign),
-            ("associate", bracket, control::associate),
+            ("associate", parenthesis, control::associate),
             ("accept", any, io::accept),
         ],
         b'b' => &[
             ("backspace", any, io::backspace),
             ("block", end, control::block),
-            ("buffer in", bracket, io::buffer_in),
-            ("buffer out", bracket, io::buffer_out),
+            ("buffer in", parenthesis, io::buffer_in),
+            ("buffer out", parenthesis, io::buffer_out),
         ],
         b'c' => &[
             ("call", any, control::call),
             ("continue", end, control::continue_statement),
             ("case", any, select::case),
             ("cycle", any, control::cycle),
-            ("close", bracket, io::close),
-            ("class is", bracket, select::class_is),
+            ("close", parenthesis, io::close),
+            ("class is", parenthesis, select::class_is),
             ("class default", any, select::class_default),
-            ("critical", end_or_bracket, control::critical),
-            ("change team", bracket, control::change_team),
+            ("critical", end_or_parenthesis, control::critical),
+            ("change team", parenthesis, control::change_team),
         ],
         b'd' => &[
             ("do", not_double, do_loop::do_statement),
-            ("deallocate", bracket, allocation::deallocate),
-            ("decode", bracket, io::decode),
+            ("deallocate", parenthesis, allocation::deallocate),
+            ("decode", parenthesis, io::decode),
             ("define file", any, io::define_file),
-            ("delete", bracket, io::delete),
+            ("delete", parenthesis, io::delete),
         ],
         b'e' => &[
-            ("else if", bracket, control::else_if),
+            ("else if", parenthesis, control::else_if),
             ("else where", any, elsewhere),
             ("else", any, control::else_statement),
             ("end file", any, io::endfile),
             ("exit", any, control::exit),
             ("error stop", any, control::error_stop),
-            ("event post", bracket, image::event_post),
-            ("event wait", bracket, image::event_wait),
-            ("encode", bracket, io::encode),
+            ("event post", parenthesis, image::event_post),
+            ("event wait", parenthesis, image::event_wait),
+            ("encode", parenthesis, io::encode),
         ],
         b'f' => &[
-            ("format", bracket, format::format),
-            ("forall", bracket, forall),
+            ("format", parenthesis, format::format),
+            ("forall", parenthesis, forall),
             ("flush", any, io::flush),
-            ("find", bracket, io::find),
-            ("form team", bracket, image::form_team),
+            ("find", parenthesis, io::find),
+            ("form team", parenthesis, image::form_team),
             ("fail image", end, image::fail_image),
         ],
         b'g' => &[("go to", any, control::go_to)],
-        b'i' => &[("if", bracket, control::if_statement), ("inquire", bracket, io::inquire)],
-        b'l' => &[("lock", bracket, image::lock)],
-        b'n' => &[("nullify", bracket, allocation::nullify), ("notify wait", bracket, image::notify_wait)],
-        b'o' => &[("open", bracket, io::open)],
+        b'i' => &[("if", parenthesis, control::if_statement), ("inquire", parenthesis, io::inquire)],
+        b'l' => &[("lock", parenthesis, image::lock)],
+        b'n' => &[("nullify", parenthesis, allocation::nullify), ("notify wait", parenthesis, image::notify_wait)],
+        b'o' => &[("open", parenthesis, io::open)],
         b'p' => &[("print", any, io::print), ("pause", any, control::pause)],
         b'r' => &[
             ("return", any, control::return_statement),
             ("read", any, io::read),
             ("rewind", any, io::rewind),
-            ("rewrite", bracket, io::rewrite),
+            ("rewrite", parenthesis, io::rewrite),
             ("rank", any, select::rank),
         ],
         b's' => &[
             ("stop", any, control::stop),
-            ("select case", bracket, select::select_case),
-            ("select type", bracket, select::select_type),
-            ("select rank", bracket, select::select_rank),
-            ("sync all", end_or_bracket, image::sync_all),
-            ("sync images", bracket, image::sync_images),
-            ("sync memory", end_or_bracket, image::sync_memory),
-            ("sync team", bracket, image::sync_team),
+            ("select case", parenthesis, select::select_case),
+            ("select type", parenthesis, select::select_type),
+            ("select rank", parenthesis, select::select_rank),
+            ("sync all", end_or_parenthesis, image::sync_all),
+            ("sync images", parenthesis, image::sync_images),
+            ("sync memory", end_or_parenthesis, image::sync_memory),
+            ("sync team", parenthesis, image::sync_team),
         ],
-        b't' => &[("type is", bracket, select::type_is), ("type", output_list, io::type_output)],
+        b't' => &[("type is", parenthesis, select::type_is), ("type", output_list, io::type_output)],
         b'u' => &[("unlock", any, image::unlock)],
-        b'w' => &[("write", any, io::write), ("where", bracket, where_statement), ("wait", bracket, io::wait)],
+        b'w' => &[("write", any, io::write), ("where", parenthesis, where_statement), ("wait", parenthesis, io::wait)],
         _ => &[],
     }
 }
@@ -113,23 +113,23 @@ fn leads(first_letter: u8) -> &'static [StatementKeyword] {
 fn after_keyword<'i>(cx: &ParseContext<'_>, words: &str, input: Input<'i>) -> Option<Input<'i>> {
     let mut rest = input;
     for byte in words.bytes() {
-        rest = if byte == b' ' { blank(rest) } else { rest.strip_prefix(&[byte])? };
+        rest = if byte == b' ' { skip_blank(rest) } else { rest.strip_prefix(&[byte])? };
     }
     let ends = || rest[..word_length(rest)].iter().all(u8::is_ascii_digit);
-    (cx.fixed_form() || ends()).then(|| blank(rest))
+    (cx.is_fixed_form() || ends()).then(|| skip_blank(rest))
 }
 
 /// Parses a statement if its leading keyword begins an executable statement or a construct.
 fn keyword_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Parsed<'i, StatementKind>> {
-    leads(*input.first()?).iter().find_map(|(words, accepts_rest, parser)| {
+    executable_keywords(*input.first()?).iter().find_map(|(words, accepts_rest, parser)| {
         let rest = after_keyword(cx, words, input)?;
         accepts_rest(rest)
-            .then(|| if cx.leaves_out_actions() && *words != "block" { left_out(rest) } else { parser(cx, rest) })
+            .then(|| if cx.skips_actions() && *words != "block" { skip_statement(rest) } else { parser(cx, rest) })
     })
 }
 
 /// Skips an executable statement without parsing it.
-fn left_out(input: Input<'_>) -> Parsed<'_, StatementKind> {
+fn skip_statement(input: Input<'_>) -> Parsed<'_, StatementKind> {
     Ok((&input[input.len()..], StatementKind::Continue))
 }
 
@@ -156,9 +156,11 @@ pub fn statement(cx: &ParseContext<'_>, logical: &LogicalStatement) -> Statement
         // A label without a statement.
         StatementKind::Continue
     } else {
-        match complete(cx, rest) {
+        match statement_body(cx, rest) {
             Ok((_, kind)) => kind,
-            Err(nom::Err::Error(error) | nom::Err::Failure(error)) => StatementKind::Unparsed(sentence(input, error)),
+            Err(nom::Err::Error(error) | nom::Err::Failure(error)) => {
+                StatementKind::Unparsed(error_message(input, error))
+            }
             Err(nom::Err::Incomplete(_)) => StatementKind::Unparsed("Expected more text".to_string()),
         }
     };
@@ -166,10 +168,10 @@ pub fn statement(cx: &ParseContext<'_>, logical: &LogicalStatement) -> Statement
 }
 
 /// Parses a whole statement after its construct name.
-fn complete<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    if is_assignment(input) && !is_parameter_without_brackets(cx, input) {
-        if cx.leaves_out_actions() {
-            return left_out(input);
+fn statement_body<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+    if is_assignment(input) && !is_bare_parameter(cx, input) {
+        if cx.skips_actions() {
+            return skip_statement(input);
         }
         let (rest, kind) = assignment(cx, input)?;
         let (rest, ()) = end_of_statement(rest)?;
@@ -178,7 +180,7 @@ fn complete<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Statement
     let parsed = declaration_by_macro(cx, input)
         .or_else(|| keyword_statement(cx, input))
         .or_else(|| match end_ahead(cx, input)? {
-            (_, Some(end_kind)) if cx.leaves_out_actions() && ends_action(end_kind) => Some(left_out(input)),
+            (_, Some(end_kind)) if cx.skips_actions() && ends_action(end_kind) => Some(skip_statement(input)),
             _ => Some(end_statement(cx, input)),
         })
         .or_else(|| specification_statement(cx, input));
@@ -188,7 +190,7 @@ fn complete<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Statement
     };
     match parsed {
         // Without blanks a macro may begin like a keyword: `ALLOCATE_CHECKED(x)`.
-        Err(error) if cx.fixed_form() && cx.preprocessed() && has_macro_name(input) => {
+        Err(error) if cx.is_fixed_form() && cx.is_preprocessed() && has_macro_name(input) => {
             macro_statement(cx, input).map_err(|_| error)
         }
         parsed => parsed,
@@ -196,14 +198,14 @@ fn complete<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Statement
 }
 
 /// Returns whether this kind of END closes an executable construct that is skipped when only declarations are parsed.
-fn ends_action(end_kind: EndOf) -> bool {
-    use EndOf::*;
+fn ends_action(end_kind: EndKind) -> bool {
+    use EndKind::*;
     matches!(end_kind, If | Do | Select | Where | Forall | Associate | Critical | Team)
 }
 
 /// Returns whether a fixed-form statement is `parameter x = 1`. Only the blank in the source distinguishes it from an
 /// assignment to `parameterx`.
-fn is_parameter_without_brackets(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
+fn is_bare_parameter(cx: &ParseContext<'_>, input: Input<'_>) -> bool {
     let Some(name) = input.strip_prefix(b"parameter") else { return false };
     let gap = |offset: u32| cx.source.span(offset - 1, offset).end < cx.source.span(offset, offset + 1).start;
     name.first().is_some_and(u8::is_ascii_alphabetic) && gap(cx.offset(name))
@@ -234,7 +236,7 @@ fn has_macro_name(input: Input<'_>) -> bool {
 /// keyword, so only names in the style of a macro are accepted: `FATAL_ERROR(msg)` in capitals in free form, or
 /// `__Iam__('x')`.
 fn macro_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    if input == HIDDEN_STATEMENT {
+    if input == UNKNOWN_STATEMENT {
         return reference(cx, input).map(|(rest, name)| (rest, StatementKind::MacroStatement(name)));
     }
     let (rest, name) = match identifier(cx, input) {
@@ -244,8 +246,8 @@ fn macro_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, St
     let spelling = cx.source.texts.bytes(name.span);
     let length = word_length(input);
     let contiguous = spelling.len() == length;
-    let capitals = !cx.fixed_form() && spelling.len() > 2 && !spelling.iter().any(u8::is_ascii_lowercase);
-    if !contiguous || !(cx.preprocessed() || capitals || spelling.starts_with(b"__")) {
+    let capitals = !cx.is_fixed_form() && spelling.len() > 2 && !spelling.iter().any(u8::is_ascii_lowercase);
+    if !contiguous || !(cx.is_preprocessed() || capitals || spelling.starts_with(b"__")) {
         return fail(input, "a statement");
     }
     if rest.is_empty() {
@@ -257,8 +259,8 @@ fn macro_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, St
 }
 
 /// Formats a parse error as a message that names the expected text and its position.
-fn sentence(input: Input<'_>, error: ParserError) -> String {
-    const SHOWN: usize = 20;
+fn error_message(input: Input<'_>, error: ParserError) -> String {
+    const MAX_SHOWN_LENGTH: usize = 20;
     let ParserError { remaining, expected } = error;
     let rest = &input[input.len() - remaining.min(input.len())..];
     let expected = match expected {
@@ -268,8 +270,8 @@ fn sentence(input: Input<'_>, error: ParserError) -> String {
     if rest.is_empty() {
         return format!("Expected {expected} at the end of the statement");
     }
-    let excerpt = String::from_utf8_lossy(&rest[..rest.len().min(SHOWN)]);
-    let dots = if rest.len() > SHOWN { "…" } else { "" };
+    let excerpt = String::from_utf8_lossy(&rest[..rest.len().min(MAX_SHOWN_LENGTH)]);
+    let dots = if rest.len() > MAX_SHOWN_LENGTH { "…" } else { "" };
     format!("Expected {expected} at '{excerpt}{dots}'")
 }
 

@@ -107,7 +107,7 @@ fn a_parse_failure_has_a_location() {
 
 /// Builds a prescanned file with the single statement `source`. The cooked text is `source` in lower case, without
 /// blanks in fixed form.
-fn written(path: &str, form: SourceForm, source: &str) -> Prescanned {
+fn single_statement_file(path: &str, form: SourceForm, source: &str) -> Prescanned {
     let retained_offsets: Vec<usize> =
         (0..source.len()).filter(|&offset| form == SourceForm::Free || source.as_bytes()[offset] != b' ').collect();
     let text: String =
@@ -143,14 +143,14 @@ fn macros_stand_for_statements_in_preprocessed_files() {
         ("a.F90", SourceForm::Free, "READ5,x", "InputOutput [5; x]"),
         ("a.F90", SourceForm::Free, "if(a)", "Expected a statement at the end of the statement"),
     ] {
-        assert_eq!(outline_of(&written(path, form, source)), expected, "{source}");
+        assert_eq!(outline_of(&single_statement_file(path, form, source)), expected, "{source}");
     }
 }
 
 #[test]
 fn parameters_without_parentheses_are_recognised_by_the_blank() {
-    assert_eq!(outline_of(&written("a.f", SourceForm::Fixed, "PARAMETER PI = 3")), "Parameter [3]");
-    assert_eq!(outline_of(&written("a.f", SourceForm::Fixed, "PARAMETERPI = 3")), "Assignment [3]");
+    assert_eq!(outline_of(&single_statement_file("a.f", SourceForm::Fixed, "PARAMETER PI = 3")), "Parameter [3]");
+    assert_eq!(outline_of(&single_statement_file("a.f", SourceForm::Fixed, "PARAMETERPI = 3")), "Assignment [3]");
 }
 
 #[test]
