@@ -89,7 +89,6 @@ fn phases(criterion: &mut Criterion) {
     }
 }
 
-#[allow(missing_docs, reason = "the macro makes a public function without a comment")]
 mod group {
     criterion::criterion_group!(benches, super::phases);
 }

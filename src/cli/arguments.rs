@@ -160,7 +160,6 @@ pub(super) struct OutputArguments {
 
 /// Values of `--form`.
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
-#[allow(missing_docs, reason = "the values of the option")]
 pub(super) enum FormArgument {
     Auto,
     Fixed,
@@ -180,7 +179,6 @@ impl FormArgument {
 
 /// The preprocessor branches that are analysed.
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
-#[allow(missing_docs, reason = "the values of the setting")]
 pub(super) enum AnalysedBranches {
     All,
     Primary,
@@ -188,7 +186,6 @@ pub(super) enum AnalysedBranches {
 
 /// Which STOP with a text is a failure.
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
-#[allow(missing_docs, reason = "the values of the setting")]
 pub(super) enum Stops {
     Text,
     Conditional,
@@ -196,7 +193,6 @@ pub(super) enum Stops {
 
 /// Values of `--marker`.
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
-#[allow(missing_docs, reason = "the values of the option")]
 pub(super) enum MarkerArgument {
     #[value(name = "=")]
     Equals,
@@ -209,7 +205,6 @@ pub(super) enum MarkerArgument {
 }
 
 impl MarkerArgument {
-    /// Returns the marker character.
     pub(super) fn character(self) -> char {
         match self {
             MarkerArgument::Equals => '=',
@@ -222,7 +217,6 @@ impl MarkerArgument {
 
 /// Values of `--color`.
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
-#[allow(missing_docs, reason = "the values of the option")]
 pub(super) enum Color {
     Auto,
     Always,

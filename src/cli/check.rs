@@ -20,7 +20,6 @@ use super::settings::Settings;
 use super::summary::Summary;
 use super::terminal::Terminal;
 
-/// The examples at the end of `camfort-rs check --help`.
 pub(super) const CHECK_EXAMPLES: &str = "\
 Examples:
   camfort-rs check src/                         check every specification
@@ -70,9 +69,7 @@ pub(super) struct CheckArguments {
 /// Whether fixes are applied or only reported.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum CheckMode {
-    /// The fixes are only reported.
     Report,
-    /// The fixes are applied.
     Edit(FixDestination),
 }
 
@@ -93,7 +90,6 @@ pub(super) trait FindingCommand: Sync {
     type Analysis: Analysis<Options: Clone, Outcome: Send>;
     /// The counts that the summary at the end of a run reports.
     type Counts: Additive;
-    /// Returns the options of the analysis.
     fn options(&self) -> <Self::Analysis as Analysis>::Options;
     /// Lets the command change the default output settings.
     fn adjust_output(&self, _settings: &mut OutputSettings) {}
@@ -326,7 +322,6 @@ impl<C: FindingCommand> Task for CheckTask<C> {
     }
 }
 
-/// Runs the command.
 pub(super) fn run(arguments: &CheckArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     run_checker(arguments, Settings::check_options, terminal)
 }

@@ -15,7 +15,6 @@ pub(super) trait Choice: Copy + PartialEq + Send + Sync + 'static {
     /// Returns each value with its name and help text.
     fn choices() -> Vec<(Self, PossibleValue)>;
 
-    /// Returns the value that has the given name.
     fn from_name(name: &str) -> Option<Self> {
         Self::choices().into_iter().find_map(|(value, possible)| possible.matches(name, false).then_some(value))
     }

@@ -6,7 +6,6 @@ use camfort_project::workspace::Cache;
 use super::Exit;
 use super::terminal::Terminal;
 
-/// Runs the command.
 pub(super) fn run(terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let Some(directory) = Cache::directory() else {
         terminal.note("there is no cache directory");

@@ -112,12 +112,9 @@ pub(super) enum Command {
     /// Write the man pages of all commands to a directory
     Man(ManArguments),
     #[command(hide = true)]
-    #[allow(missing_docs, reason = "the name says it")]
     StencilsInfer(InferArguments),
     #[command(hide = true)]
-    #[allow(missing_docs, reason = "the name says it")]
     StencilsSynth(InferArguments),
     #[command(hide = true)]
-    #[allow(missing_docs, reason = "the name says it")]
     StencilsCheck(CheckArguments),
 }

@@ -5,7 +5,6 @@ use super::arguments::CompletionsArguments;
 use super::help;
 use super::terminal::Terminal;
 
-/// Prints the completion script.
 pub(super) fn run(arguments: &CompletionsArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let mut script = Vec::new();
     clap_complete::generate(arguments.shell, &mut help::command_definition(), "camfort-rs", &mut script);

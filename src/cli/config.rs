@@ -211,7 +211,6 @@ impl ConfigFile {
         format!("{}:{}", file.path.display(), file.line_column(span.start as u32).line)
     }
 
-    /// Builds an error at a span.
     pub(super) fn error(&self, span: &Range<usize>, message: &str) -> anyhow::Error {
         match self.inline_setting_at(span) {
             Some(typed) => anyhow!("--config '{typed}': {message}"),
@@ -321,7 +320,6 @@ pub(super) fn find_config(paths: &[PathBuf], config_arguments: &[String]) -> any
         .map(Some)
 }
 
-/// Finds the configuration file.
 fn find_file(paths: &[PathBuf], named_file: Option<&Path>) -> anyhow::Result<Option<ConfigFile>> {
     if let Some(path) = named_file {
         let is_manifest = path.file_name().is_some_and(|name| name == MANIFEST_NAME);

@@ -12,7 +12,6 @@ use super::config_values::spelling_hint;
 #[derive(Debug)]
 pub(super) struct UnknownKey {
     pub span: Range<usize>,
-    /// The error message.
     pub message: String,
 }
 

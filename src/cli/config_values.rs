@@ -14,19 +14,15 @@ use super::choices::Choice;
 /// A value from a file, with its byte span.
 #[derive(Clone, Debug)]
 pub(super) struct Located<T> {
-    /// The value.
     pub value: T,
-    /// The span.
     pub span: Range<usize>,
 }
 
 impl<T> Located<T> {
-    /// Borrows the value, keeping the span.
     pub(super) fn as_ref(&self) -> Located<&T> {
         Located { value: &self.value, span: self.span.clone() }
     }
 
-    /// Converts the value, keeping the span.
     pub(super) fn map<U>(self, change: impl FnOnce(T) -> U) -> Located<U> {
         Located { value: change(self.value), span: self.span }
     }

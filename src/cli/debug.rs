@@ -21,7 +21,6 @@ use super::arguments::{DebugArguments, FileArguments, Phase};
 use super::settings::Settings;
 use super::terminal::Terminal;
 
-/// Prints the syntax tree.
 pub(super) fn parse(arguments: &FileArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     print_phase(Phase::Tree, arguments, terminal)
 }

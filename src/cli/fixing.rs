@@ -31,7 +31,6 @@ pub(super) struct FileFixes {
     comment_fixes: usize,
     /// The number of findings that only changes outside the selected `FixScope` could remove.
     pub out_of_scope_fixes: usize,
-    /// Whether the code is changed.
     repairs_code: bool,
     /// Whether a repair was left out because it overlaps another. It may be possible in the edited text.
     pub has_deferred_repairs: bool,

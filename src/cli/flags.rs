@@ -11,7 +11,6 @@ use super::arguments::{FormArgument, MarkerArgument, SourceArguments};
 
 /// The command-line options that determine settings. A command omits the options that it does not have.
 #[derive(Clone, Debug, Default)]
-#[allow(missing_docs, reason = "the options of these names")]
 pub(super) struct Flags {
     pub form: Option<FormArgument>,
     pub fixed_line_length: Option<FixedLineLength>,

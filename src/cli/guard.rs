@@ -27,7 +27,6 @@ use super::settings::Settings;
 use super::terminal::{Progress, Terminal};
 use crate::RULES;
 
-/// The examples at the end of `camfort-rs guard --help`.
 pub(super) const GUARD_EXAMPLES: &str = "\
 Examples:
   camfort-rs guard                          compare with the last commit
@@ -77,7 +76,6 @@ impl GuardArguments {
     }
 }
 
-/// Runs the command.
 pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let paths = PathArguments {
         paths: arguments.paths(),
@@ -282,7 +280,6 @@ impl EditedFiles {
     }
 }
 
-/// Formats the summary of the edits.
 fn edit_summary(files: usize, arguments: &GuardArguments) -> String {
     match files {
         0 if arguments.fix_code => "nothing to rewrite".to_owned(),

@@ -29,7 +29,6 @@ use super::summary::Summary;
 use super::terminal::{Terminal, confirm, is_interactive};
 use camfort_linter::Reporter;
 
-/// The examples at the end of `camfort-rs infer --help`.
 pub(super) const INFER_EXAMPLES: &str = "\
 Examples:
   camfort-rs infer --report src/           count the specifications of each file (--list shows them)
@@ -328,7 +327,6 @@ impl Task for InferTask {
     }
 }
 
-/// Runs the command.
 pub(super) fn run(arguments: &InferArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let InferArguments { paths, source, output_options, .. } = arguments;
     let flags = Flags {

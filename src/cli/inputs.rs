@@ -27,7 +27,6 @@ use super::settings::Settings;
 use super::summary::Summary;
 use super::terminal::Terminal;
 
-/// The examples at the end of `camfort-rs inputs --help`.
 pub(super) const INPUTS_EXAMPLES: &str = "\
 Examples:
   camfort-rs inputs --check run.nml                     validate a namelist file
@@ -82,7 +81,6 @@ pub(super) struct InputsArguments {
 
 /// The values of `--namelists`.
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
-#[allow(missing_docs, reason = "the values of the option")]
 pub(super) enum ReferenceFormat {
     Text,
     Markdown,
@@ -331,7 +329,6 @@ fn describe_read_files(plan: &Plan) -> String {
     }
 }
 
-/// Runs the command.
 pub(super) fn run(arguments: &InputsArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let InputsArguments { paths, check, plan, approximate, namelists, source, output_options } = arguments;
     let files: Vec<InputFile> = check

@@ -18,7 +18,6 @@ use super::summary::Summary;
 use super::terminal::Terminal;
 use camfort_linter::{Lint, LintOptions, LintOutcome, compare_twins, flood};
 
-/// The examples at the end of `camfort-rs lint --help`.
 pub(super) const LINT_EXAMPLES: &str = "\
 Examples:
   camfort-rs lint                          run the default rules on the current directory
@@ -136,7 +135,6 @@ fn lost_checks_text(missing: &BTreeSet<String>, consequence: &str) -> String {
     }
 }
 
-/// Runs the command.
 pub(super) fn run(arguments: &LintArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     check::run_checker(&arguments.check, |settings| Linter::new(arguments, settings), terminal)
 }

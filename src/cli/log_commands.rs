@@ -99,7 +99,6 @@ pub(super) struct EscapingWriter<W: Write> {
 }
 
 impl<W: Write> EscapingWriter<W> {
-    /// Wraps a writer.
     pub(super) fn new(to: W) -> Self {
         EscapingWriter { inner: to, incomplete_line: Vec::new() }
     }

@@ -55,9 +55,7 @@ pub(super) fn setting_lines_text(lines: &[SettingLine]) -> String {
 
 /// A merge of settings in progress.
 pub(super) struct SettingsMerge<'f> {
-    /// The configuration file, if there is one.
     pub file: Option<&'f ConfigFile>,
-    /// The settings that have been merged so far.
     pub lines: Vec<SettingLine>,
     /// Warnings about parts of the configuration that are not used.
     pub warnings: Vec<String>,

@@ -24,7 +24,6 @@ use super::settings::Settings;
 use super::summary::Summary;
 use super::terminal::Terminal;
 
-/// The examples at the end of `camfort-rs requires --help`.
 pub(super) const REQUIRES_EXAMPLES: &str = "\
 Examples:
   camfort-rs requires src/                              show conditions on arguments and namelists
@@ -147,7 +146,6 @@ impl Task for RequiresTask {
     }
 }
 
-/// Runs the command.
 pub(super) fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let RequiresArguments {
         paths,

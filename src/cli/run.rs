@@ -40,7 +40,6 @@ pub(super) trait Task: Sync {
     type Analysis: Analysis<Options: Clone, Outcome: Send>;
     /// The counts that the task produces for a file.
     type Counts: Additive;
-    /// Returns the options of the analysis.
     fn options(&self) -> <Self::Analysis as Analysis>::Options;
     /// Analyses a file, and does the command's work on it, such as editing it. A task with [`Task::narrowing`] passes
     /// its findings through `filter`.
@@ -457,7 +456,6 @@ impl<T: Task> Run<'_, T> {
         self.print(task.finish(&session))
     }
 
-    /// Prints and counts the result for one file.
     fn print(&mut self, outcome: FileOutcome<T::Counts>) -> anyhow::Result<()> {
         let EmittedFile { text: report, findings } = self.document.add(outcome.report)?;
         findings.iter().for_each(|finding| self.summary.findings.add(finding));

@@ -33,12 +33,10 @@ use crate::RULES;
 use camfort_linter::LintOptions;
 use camfort_server::DataSettings;
 
-/// The effective settings of a run.
 #[derive(Clone)]
 pub(super) struct Settings {
     /// How files are read.
     pub source: SourceOptions,
-    /// The options of the stencil analyses.
     pub stencils: StencilOptions,
     /// The character that marks an inserted comment as a specification, such as the `=` in `!= stencil`.
     pub marker: char,
@@ -64,7 +62,6 @@ pub(super) struct Settings {
     pub data_files: Vec<DataSettings>,
     /// How results are printed.
     pub format: Format,
-    /// The settings for the exit status.
     pub exit: ExitSettings,
     /// Whether `--select` names the rules to run.
     has_selection: bool,
@@ -191,7 +188,6 @@ impl Settings {
         self.warnings.iter().for_each(|sentence| terminal.note(&format!("warning: {sentence}")));
     }
 
-    /// Returns the options of `infer`.
     pub(super) fn infer_options(&self) -> InferOptions {
         let narrowing = InferenceFilter::default();
         InferOptions {
@@ -203,12 +199,10 @@ impl Settings {
         }
     }
 
-    /// Returns the options of `check`.
     pub(super) fn check_options(&self) -> CheckOptions {
         CheckOptions { stencils: self.stencils.clone(), require: self.require }
     }
 
-    /// Returns the options of `shapes`.
     pub(super) fn shape_options(&self) -> ShapeOptions {
         let StencilOptions { solver, rules, levels, .. } = self.stencils.clone();
         ShapeOptions {
@@ -221,7 +215,6 @@ impl Settings {
         }
     }
 
-    /// Returns the options of `requires`.
     pub(super) fn require_options(&self) -> RequireOptions {
         let StencilOptions { solver, rules, levels, .. } = self.stencils.clone();
         RequireOptions { solver, failures: self.failures.clone(), rules, levels, schema_entry: None }
@@ -244,7 +237,6 @@ impl Settings {
         }
     }
 
-    /// Returns the options of `inputs`.
     pub(super) fn input_options(&self) -> InputOptions {
         InputOptions { failures: self.failures.clone(), ..InputOptions::default() }
     }

@@ -16,7 +16,6 @@ use super::summary::Summary;
 use super::terminal::Terminal;
 use camfort_linter::flood;
 
-/// The examples at the end of `camfort-rs shapes --help`.
 pub(super) const SHAPES_EXAMPLES: &str = "\
 Examples:
   camfort-rs shapes src/                find shape mismatches and out-of-bounds subscripts
@@ -104,7 +103,6 @@ impl Task for ShapesTask {
     }
 }
 
-/// Runs the command.
 pub(super) fn run(arguments: &ShapesArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let ShapesArguments { paths, possible, assumptions, undecided, narrowing, source, output_options } = arguments;
     let listing_options = ListingOptions { assumptions: *assumptions, undecided: *undecided };

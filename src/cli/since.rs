@@ -17,7 +17,6 @@ use camfort_source::{SourceText, SourceTexts};
 
 /// An analysis of the project as it was in a revision.
 pub(super) struct BaseSession<'b, A: Analysis> {
-    /// The base revision.
     pub revision: &'b Revision,
     /// The analysis of the revision's files, with the options of the current run.
     pub session: Session<'b, A>,

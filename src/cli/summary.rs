@@ -37,7 +37,6 @@ impl<C: Additive> Summary<C> {
         }
     }
 
-    /// Adds the counts of another file.
     pub(super) fn add(&mut self, other: &Self) {
         self.files += other.files;
         self.statements += other.statements;

@@ -47,7 +47,6 @@ enum TranscriptPart {
 }
 
 impl Terminal {
-    /// Opens the streams of this process.
     pub(super) fn new() -> Self {
         Terminal { output_closed: false, output_file: None, syntax: Some(StreamSyntax::Text), transcript: None }
     }

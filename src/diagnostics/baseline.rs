@@ -17,12 +17,10 @@ use super::{Finding, paths};
 /// The start of a baseline file, with the version of the format.
 const HEADER: &str = "# camfort-rs baseline 1:";
 
-/// A known finding.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct KnownFinding {
     /// The path of the file, relative to the directory of the baseline.
     pub path: String,
-    /// The code of the rule.
     pub code: String,
     /// The [fingerprint](super::fingerprint) of the finding.
     pub fingerprint: String,

@@ -7,7 +7,6 @@ use super::{Harmless, ReportedFinding, Rule, Severity};
 
 /// Counts of one file, which add up to those of a run.
 pub trait Additive: Default + Send {
-    /// Adds other counts.
     fn add(&mut self, other: &Self);
 }
 
@@ -25,7 +24,6 @@ pub struct FindingCounts {
 }
 
 impl FindingCounts {
-    /// Counts one finding.
     pub fn add(&mut self, finding: &ReportedFinding) {
         *self.by_severity.entry(finding.severity).or_default() += 1;
         *self.by_rule.entry(finding.rule).or_default() += 1;
@@ -40,7 +38,6 @@ impl FindingCounts {
         (!counts.is_empty()).then(|| counts.join(", "))
     }
 
-    /// Returns the number of findings of a severity.
     pub fn count_with_severity(&self, severity: Severity) -> usize {
         self.by_severity.get(&severity).copied().unwrap_or(0)
     }

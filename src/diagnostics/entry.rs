@@ -12,7 +12,6 @@ pub trait Entry {
     /// The name of the record in JSON, such as `computation`.
     const NAME: &'static str;
 
-    /// Returns the span of the statement.
     fn span(&self) -> Span;
 
     /// Returns the enclosing unit as `module::procedure`. It may be empty.
@@ -69,7 +68,6 @@ pub struct Report<'a, E = NoEntry> {
 }
 
 impl<'a> Report<'a> {
-    /// Creates a report that has only findings.
     pub fn from_findings(path: &'a Path, texts: Option<&'a SourceTexts>, findings: Vec<Finding>) -> Self {
         Report { path, texts, findings, listing: None }
     }

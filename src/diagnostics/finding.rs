@@ -16,7 +16,6 @@ use super::rule::{Rule, Severity};
 /// A range in a file, in lines and columns as an editor counts them.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct Location {
-    /// The file.
     pub path: PathBuf,
     /// First character.
     pub start: LineColumn,
@@ -25,7 +24,6 @@ pub struct Location {
 }
 
 impl Location {
-    /// Returns the location of a span of a translation unit.
     pub fn from_span(texts: &SourceTexts, span: Span) -> Self {
         let (path, start, end) = texts.locate(span);
         Location { path: path.to_path_buf(), start, end }
@@ -43,7 +41,6 @@ impl Location {
 /// ([`Finding::cite`], [`Finding::add_remark`]) and advice ([`Finding::propose_replacement`], [`Finding::set_help`]).
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Finding {
-    /// The rule.
     pub rule: &'static Rule,
     /// The severity: the rule's default, unless the configuration changes it. An analysis changes it only through
     /// [`Finding::lower_severity`].
@@ -155,7 +152,6 @@ impl Finding {
         self.marks.push(Mark { location, label: label.into(), is_primary: false });
     }
 
-    /// Sets the `help:` line.
     pub fn set_help(&mut self, text: impl Into<String>) {
         self.help = Some(text.into());
     }
@@ -218,7 +214,6 @@ impl Finding {
         self.help = None;
     }
 
-    /// Adds a remark.
     pub fn add_remark(&mut self, text: impl Into<String>) {
         self.notes.push(Note::Remark(text.into()));
     }
@@ -232,7 +227,6 @@ impl Finding {
         }
     }
 
-    /// Returns the remarks.
     pub fn remarks(&self) -> impl Iterator<Item = &str> {
         self.notes.iter().filter_map(|note| match note {
             Note::Remark(text) => Some(text.as_str()),
@@ -240,7 +234,6 @@ impl Finding {
         })
     }
 
-    /// Returns the inferred specifications.
     pub fn inferred_specifications(&self) -> impl Iterator<Item = &str> {
         self.notes.iter().filter_map(|note| match note {
             Note::Inferred(text) => Some(text.as_str()),

@@ -51,7 +51,6 @@ impl FileLevels {
 }
 
 impl Levels {
-    /// Sets the level of a rule.
     pub fn set(&mut self, rule: &'static Rule, level: Level) {
         self.global.insert(rule, level);
     }

@@ -37,9 +37,7 @@ impl<'de> Deserialize<'de> for &'static Rule {
 /// A rule that another one has replaced. Its code and name stay reserved, and configurations may still use them.
 #[derive(Debug)]
 pub struct RetiredRule {
-    /// The former code.
     pub code: &'static str,
-    /// The former name.
     pub name: &'static str,
     /// The rule that reports these faults now.
     pub successor: &'static Rule,
@@ -51,12 +49,10 @@ impl Registry {
         Registry { lists, retired: &[] }
     }
 
-    /// Returns the registry with a list of retired rules.
     pub const fn with_retired(self, retired: &'static [RetiredRule]) -> Self {
         Registry { retired, ..self }
     }
 
-    /// Returns the retired rules.
     pub fn retired(self) -> &'static [RetiredRule] {
         self.retired
     }
@@ -74,7 +70,6 @@ impl Registry {
         result
     }
 
-    /// Returns every rule.
     pub fn rules(self) -> impl Iterator<Item = &'static Rule> {
         self.lists.iter().flat_map(|list| list.iter().copied())
     }

@@ -34,11 +34,8 @@ impl Severity {
 pub enum Level {
     /// The findings are not reported.
     Off,
-    /// The findings get [`Severity::Note`].
     Note,
-    /// The findings get [`Severity::Warning`].
     Warning,
-    /// The findings get [`Severity::Error`].
     Error,
 }
 
@@ -81,12 +78,7 @@ pub enum Example {
     /// Fortran in one file.
     File(&'static str),
     /// Two versions of a program.
-    Versions {
-        /// The old version.
-        before: &'static str,
-        /// The new version.
-        after: &'static str,
-    },
+    Versions { before: &'static str, after: &'static str },
     /// A command line. Tests run it, with valid Fortran in any file that it names.
     CommandLine(&'static str),
     /// A command line whose files are not shown. Tests do not run it.
@@ -176,7 +168,6 @@ impl Rule {
         if self.is_provisional { Level::Note } else { self.level }
     }
 
-    /// Returns whether a command reports this rule.
     pub fn is_reported_by(&self, command: &str) -> bool {
         self.commands.contains(&command)
     }

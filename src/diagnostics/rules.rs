@@ -29,7 +29,6 @@ subroutine step(a, b, n)
 end subroutine
 ";
 
-/// The rule F001, `statement-not-understood`.
 pub static STATEMENT_NOT_UNDERSTOOD: Rule = Rule {
     code: "F001",
     name: "statement-not-understood",
@@ -59,7 +58,6 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// The rule F002, `unreadable-file`.
 pub static UNREADABLE_FILE: Rule = Rule {
     code: "F002",
     name: "unreadable-file",
@@ -74,7 +72,6 @@ pub static UNREADABLE_FILE: Rule = Rule {
     ..Rule::DEFAULT
 };
 
-/// The rule F003, `include-not-found`.
 pub static INCLUDE_NOT_FOUND: Rule = Rule {
     code: "F003",
     name: "include-not-found",
@@ -107,7 +104,6 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// The rule F004, `module-not-found`.
 pub static MODULE_NOT_FOUND: Rule = Rule {
     code: "F004",
     name: "module-not-found",
@@ -144,7 +140,6 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// The rule F005, `source-form-guessed`.
 pub static SOURCE_FORM_GUESSED: Rule = Rule {
     code: "F005",
     name: "source-form-guessed",
@@ -185,7 +180,6 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// The rule F006, `unbalanced-construct`.
 pub static UNBALANCED_CONSTRUCT: Rule = Rule {
     code: "F006",
     name: "unbalanced-construct",
@@ -210,7 +204,6 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// The rule F007, `unused-allow`.
 pub static UNUSED_ALLOW: Rule = Rule {
     code: "F007",
     name: "unused-allow",
@@ -253,7 +246,6 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// The rule F008, `ambiguous-include`.
 pub static AMBIGUOUS_INCLUDE: Rule = Rule {
     code: "F008",
     name: "ambiguous-include",

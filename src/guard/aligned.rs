@@ -74,7 +74,6 @@ pub(super) struct Renamings {
 }
 
 impl Renamings {
-    /// Returns whether nothing was renamed.
     fn is_empty(&self) -> bool {
         self.units.is_empty() && self.arrays.is_empty()
     }

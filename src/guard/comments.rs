@@ -21,7 +21,6 @@ use camfort_stencil::spec::{self, MAX_RANK, Region, RegionDeclaration, Specifica
 /// The specification comments of a file and of its included files.
 #[derive(Clone, Debug)]
 pub struct FileComments {
-    /// The file.
     pub path: PathBuf,
     /// The stencil specifications that are attached to a statement.
     pub comments: Vec<SpecificationComment>,
@@ -31,11 +30,8 @@ pub struct FileComments {
 
 #[derive(Clone, Debug)]
 pub struct SpecificationComment {
-    /// The parsed specification.
     pub specification: Specification,
-    /// The location of the comment.
     pub location: CommentLocation,
-    /// The region variables that the specification mentions.
     pub mentioned_variables: FxHashSet<RegionVariableId>,
     /// The specified region, evaluated for an array of the maximum rank, or `None` if it is invalid.
     pub region: Option<UnionNormalForm<Interval>>,
@@ -46,11 +42,8 @@ pub struct SpecificationComment {
 /// The declaration of a region variable.
 #[derive(Clone, Debug)]
 pub struct RecordedRegion {
-    /// The identity of the variable.
     pub id: RegionVariableId,
-    /// The parsed declaration.
     pub declaration: RegionDeclaration,
-    /// The location of the comment.
     pub location: CommentLocation,
     /// The other region variables that the declaration mentions.
     pub mentioned_variables: FxHashSet<RegionVariableId>,

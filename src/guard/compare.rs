@@ -21,9 +21,7 @@ pub struct ProgramComparison {
     pub arrays: Vec<ArrayReport>,
     /// The number of program units that were matched between the two versions.
     pub matched_units: usize,
-    /// The units that were removed.
     pub removed_units: Vec<String>,
-    /// The units that were added.
     pub added_units: Vec<String>,
     /// The number of unparsed statements in the new program.
     pub unparsed_statements: usize,

@@ -62,7 +62,6 @@ pub(super) struct UseRecord<'a> {
 }
 
 impl<'a> ArrayRecord<'a> {
-    /// The name of the record in the JSON output.
     const NAME: &'static str = "array";
 
     fn new(report: &'a ArrayReport, speller: Speller<'_>, location: &Location) -> Self {
@@ -84,7 +83,6 @@ impl<'a> ArrayRecord<'a> {
 }
 
 impl UseRecord<'_> {
-    /// The name of the record in the JSON output.
     const NAME: &'static str = "use";
 }
 

@@ -31,7 +31,6 @@ pub struct CommentChecker<'c> {
     pub driver: &'c Driver,
     /// The current version of the program.
     pub program: &'c Program,
-    /// The options for checking specification comments.
     pub options: CheckOptions,
 }
 

@@ -22,7 +22,6 @@ pub struct LayoutChange {
     /// The number of elements that each current dimension gained because only its lower bound moved. Indices are
     /// unaffected, but a use of the whole dimension has a different extent.
     pub growth: Vec<i64>,
-    /// The old rank.
     pub old_rank: usize,
     /// Whether the extents or some use of the array support this mapping. If false, the rank changed and the dimensions
     /// cannot be matched.
@@ -41,7 +40,6 @@ impl LayoutChange {
         }
     }
 
-    /// Returns the rank of the array after the change.
     pub fn rank(&self) -> usize {
         self.old_dimensions.len()
     }
@@ -64,12 +62,10 @@ impl LayoutChange {
         self.shift.iter().any(|&shift| shift != 0)
     }
 
-    /// Returns the old dimensions that were removed.
     pub fn dropped_dimensions(&self) -> Vec<usize> {
         (0..self.old_rank).filter(|&old| !self.old_dimensions.contains(&Some(old))).collect()
     }
 
-    /// Returns the dimensions that are new.
     pub fn added_dimensions(&self) -> Vec<usize> {
         (0..self.rank()).filter(|&new| self.old_dimensions[new].is_none()).collect()
     }

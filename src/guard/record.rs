@@ -121,7 +121,6 @@ impl<'t> FileRecorder<'t> {
         matches!(self.resolved.scope_kind(self.resolved.scope_of(id)), ScopeKind::Type(_))
     }
 
-    /// Returns the source location of a span.
     pub(super) fn provenance(&self, span: Span) -> Provenance {
         let (_, start, end) = self.tree.source.texts.locate(span);
         let path_index = self.paths.partition_point(|(base, _)| *base <= span.start).max(1) - 1;

@@ -35,11 +35,9 @@ pub struct GuardOptions {
 /// The recorded data of one file.
 #[derive(Debug)]
 pub struct RecordedFile {
-    /// The program units of the file.
     pub units: Vec<UnitSnapshot>,
     /// The letter case of the names in the file.
     pub spellings: Vec<NameSpelling>,
-    /// The file's `allow` comments.
     pub allowances: Allowances,
 }
 
@@ -92,7 +90,6 @@ impl Analysis for Guard {
 /// The snapshot of one program version, with the errors for any files that could not be recorded.
 #[derive(Debug, Default)]
 pub struct RecordedProgram {
-    /// The recorded program units.
     pub snapshot: Snapshot,
     /// The letter case of the program's names.
     pub spellings: ProgramSpellings,
@@ -106,9 +103,7 @@ pub struct RecordedProgram {
 
 /// Both versions of a program, restricted to the parts that the change affects.
 pub struct RecordedVersions {
-    /// The old version.
     pub old: RecordedProgram,
-    /// The new version.
     pub new: RecordedProgram,
     /// The files of the new version.
     pub project: Project,
@@ -127,7 +122,6 @@ impl RecordedVersions {
 pub struct ProgramRecorder<'r> {
     /// The driver that analyses files in parallel.
     pub driver: &'r Driver,
-    /// The options of the analysis.
     pub options: GuardOptions,
     /// A progress callback, which receives the number of files visited since the last call.
     pub progress: &'r mut dyn FnMut(usize),

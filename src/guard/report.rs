@@ -37,19 +37,15 @@ impl UseClass {
 /// An array use with its verdict.
 #[derive(Clone, Debug)]
 pub struct ComparedUse {
-    /// The verdict on the use.
     pub class: UseClass,
     /// The unit that contains the use.
     pub unit: String,
     /// The message that explains the verdict. It is empty if the use was updated correctly.
     pub message: String,
-    /// Additional remarks.
     pub notes: Vec<String>,
-    /// The location of the use.
     pub location: Provenance,
     /// The wrong subscripts, each with a label that gives the expected subscript.
     pub wrong_subscripts: Vec<(Provenance, String)>,
-    /// The location of the statement.
     pub statement_location: Provenance,
     /// The repair of a stale use, if all its new subscripts are known.
     pub repair: Option<UseRepair>,
@@ -76,7 +72,6 @@ impl ComparedUse {
 pub struct ChangedAllocation {
     /// The old bounds: `(m,n)`.
     pub old_bounds: String,
-    /// The new bounds.
     pub new_bounds: String,
     /// The location of the array in the ALLOCATE statement.
     pub location: Provenance,
@@ -87,9 +82,7 @@ pub struct ChangedAllocation {
 pub struct ArrayReport {
     /// The current name of the array.
     pub array: String,
-    /// The old declaration.
     pub old_declaration: Option<ArrayDeclaration>,
-    /// The new declaration.
     pub new_declaration: Option<ArrayDeclaration>,
     /// The ALLOCATE statement that changed the layout, if the declaration has no bounds.
     pub allocation: Option<ChangedAllocation>,
@@ -102,7 +95,6 @@ pub struct ArrayReport {
 }
 
 impl ArrayReport {
-    /// Returns the number of uses with the given verdict.
     pub fn count(&self, class: UseClass) -> usize {
         self.uses.iter().filter(|array_use| array_use.class == class).count()
     }

@@ -73,7 +73,6 @@ macro_rules! call {
 const UPDATED_LOOP: Example =
     Example::Versions { before: OLD_LOOP, after: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i-1,j,1)") };
 
-/// The rule G001, `layout-changed`.
 pub static LAYOUT_CHANGED: Rule = Rule {
     code: "G001",
     name: "layout-changed",
@@ -90,7 +89,6 @@ by their extents. If several extents are equal, the pairing that fits most uses 
     ..Rule::DEFAULT
 };
 
-/// The rule G002, `stale-array-use`.
 pub static STALE_ARRAY_USE: Rule = Rule {
     code: "G002",
     name: "stale-array-use",
@@ -111,7 +109,6 @@ unchanged if the order of its elements may matter.",
     ..Rule::DEFAULT
 };
 
-/// The rule G003, `unexplained-use-change`.
 pub static UNEXPLAINED_USE_CHANGE: Rule = Rule {
     code: "G003",
     name: "unexplained-use-change",
@@ -129,7 +126,6 @@ in a separate commit.",
     ..Rule::DEFAULT
 };
 
-/// The rule G004, `use-not-compared`.
 pub static USE_NOT_COMPARED: Rule = Rule {
     code: "G004",
     name: "use-not-compared",
@@ -149,7 +145,6 @@ matters.
     ..Rule::DEFAULT
 };
 
-/// The rule G005, `use-follows`.
 pub static USE_FOLLOWS: Rule = Rule {
     code: "G005",
     name: "use-follows",
@@ -166,7 +161,6 @@ pub static USE_FOLLOWS: Rule = Rule {
     ..Rule::DEFAULT
 };
 
-/// The rule G006, `argument-shape-differs`.
 pub static ARGUMENT_SHAPE_DIFFERS: Rule = Rule {
     code: "G006",
     name: "argument-shape-differs",
@@ -189,7 +183,6 @@ detect this.",
     ..Rule::DEFAULT
 };
 
-/// The rule G007, `specification-out-of-date`.
 pub static SPECIFICATION_OUT_OF_DATE: Rule = Rule {
     code: "G007",
     name: "specification-out-of-date",
@@ -248,7 +241,6 @@ macro_rules! sections {
     };
 }
 
-/// The rule G008, `reads-changed`.
 pub static READS_CHANGED: Rule = Rule {
     code: "G008",
     name: "reads-changed",
@@ -267,7 +259,6 @@ must be a revision or a directory.",
     ..Rule::DEFAULT
 };
 
-/// The rule G009, `range-changed`.
 pub static RANGE_CHANGED: Rule = Rule {
     code: "G009",
     name: "range-changed",

@@ -82,7 +82,6 @@ pub struct ArrayDeclaration {
     pub kind: Arc<str>,
     /// The bounds as written, one entry per dimension.
     pub bounds: Arc<[SymbolicSubscript]>,
-    /// The location of the declaration.
     pub place: Provenance,
 }
 
@@ -101,14 +100,12 @@ pub struct StatementSnapshot {
     pub uses: ThinVec<ArrayUse>,
     /// The specifications that are inferred for the statement.
     pub specifications: ThinVec<String>,
-    /// The location of the statement.
     pub place: Provenance,
 }
 
 /// The variable and bounds of a loop.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LoopBounds {
-    /// The loop variable.
     pub variable: Arc<str>,
     /// The loop bounds, as `lower:upper:step`.
     pub bounds: Arc<SymbolicSubscript>,
@@ -117,7 +114,6 @@ pub struct LoopBounds {
 /// One reference to an array. Strings and subscripts are interned per file.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ArrayUse {
-    /// The kind of use.
     pub role: UseKind,
     /// The qualified name of the array.
     pub array: Arc<str>,
@@ -125,7 +121,6 @@ pub struct ArrayUse {
     pub name: Arc<str>,
     /// The subscripts, or `None` if the whole array is used.
     pub subscripts: Option<Arc<[SymbolicSubscript]>>,
-    /// The location of the reference.
     pub place: Provenance,
     /// The location of each subscript.
     pub places: ThinVec<Provenance>,
@@ -168,7 +163,6 @@ pub enum UseKind {
     Read,
     /// The array appears in a subscript.
     Index,
-    /// The array is assigned to.
     Write,
     /// The array is allocated. The subscripts of the use are the bounds.
     Allocate,
@@ -179,9 +173,7 @@ pub enum UseKind {
     Inquiry(Arc<str>, u32),
     /// The array is an item of an I/O statement.
     InputOutput,
-    /// The array appears in a DATA statement.
     Data,
-    /// The array appears in an EQUIVALENCE statement.
     Equivalence,
     /// The array is assigned the result of RESHAPE. The subscripts of the use are the requested shape.
     Reshape,

@@ -127,7 +127,6 @@ fn caseless_order(left: &str, right: &str) -> Ordering {
 /// Restores the letter case of the names in a finding.
 #[derive(Clone, Copy)]
 pub struct Speller<'s> {
-    /// The spellings of the new version.
     pub new: &'s ProgramSpellings,
     /// The spellings of the old version, for names that were removed.
     pub old: &'s ProgramSpellings,

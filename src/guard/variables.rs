@@ -22,7 +22,6 @@ use camfort_stencil::spec::{Region, RegionConstant, RegionDeclaration, Specifica
 /// The new text for a specification comment.
 #[derive(Clone, Debug)]
 pub struct CommentUpdate {
-    /// The location of the comment.
     pub location: CommentLocation,
     /// The new text of the comment, from its keyword (such as `stencil`) onward.
     pub text: String,

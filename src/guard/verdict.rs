@@ -29,7 +29,6 @@ impl UseVerdict {
         UseVerdict { class, message: reason, wrong_subscripts: Vec::new(), may_be_rewritten: false, repair: None }
     }
 
-    /// Creates the verdict that the use was updated correctly.
     pub(super) fn up_to_date() -> Self {
         UseVerdict::new(UseClass::UpToDate, String::new())
     }
@@ -107,7 +106,6 @@ fn names_dimension(loop_bounds: &LoopBounds) -> bool {
 pub(super) struct UsePair<'s> {
     pub old: &'s ArrayUse,
     pub new: &'s ArrayUse,
-    /// How the array changed.
     pub layout: &'s LayoutChange,
     /// The old and new bounds of the array's declaration or allocations, where they are known.
     pub bounds: (&'s [SymbolicSubscript], &'s [SymbolicSubscript]),

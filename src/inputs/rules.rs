@@ -2,7 +2,6 @@
 
 use camfort_diagnostics::{Example, Level, Rule};
 
-/// The rules of `inputs`.
 pub(super) const ALL: &[&Rule] = &[
     &NOT_A_VALUE_OF_ITS_TYPE,
     &BREAKS_CONDITION,
@@ -19,7 +18,6 @@ pub(super) const ALL: &[&Rule] = &[
 /// them.
 const INPUT_RULE_DEFAULTS: Rule = Rule { commands: &["inputs"], is_silenceable: false, ..Rule::DEFAULT };
 
-/// The rule I001, `not-a-value-of-its-type`.
 pub(super) static NOT_A_VALUE_OF_ITS_TYPE: Rule = Rule {
     code: "I001",
     name: "not-a-value-of-its-type",
@@ -36,7 +34,6 @@ warning.
     ..INPUT_RULE_DEFAULTS
 };
 
-/// The rule I002, `breaks-condition`.
 pub(super) static BREAKS_CONDITION: Rule = Rule {
     code: "I002",
     name: "breaks-condition",
@@ -54,7 +51,6 @@ a check that the program may not reach is applied only with `--approximate`.",
     ..INPUT_RULE_DEFAULTS
 };
 
-/// The rule I003, `data-ends-early`.
 pub(super) static DATA_ENDS_EARLY: Rule = Rule {
     code: "I003",
     name: "data-ends-early",
@@ -69,7 +65,6 @@ the file, or to the next group.
     ..INPUT_RULE_DEFAULTS
 };
 
-/// The rule I004, `data-left-over`.
 pub(super) static DATA_LEFT_OVER: Rule = Rule {
     code: "I004",
     name: "data-left-over",
@@ -89,7 +84,6 @@ early, and then the program silently ignores part of its input.",
     ..INPUT_RULE_DEFAULTS
 };
 
-/// The rule I005, `unknown-namelist-variable`.
 pub(super) static UNKNOWN_NAMELIST_VARIABLE: Rule = Rule {
     code: "I005",
     name: "unknown-namelist-variable",
@@ -104,7 +98,6 @@ fault in a group, it is a warning if the other values in the file may keep the p
     ..INPUT_RULE_DEFAULTS
 };
 
-/// The rule I006, `namelist-subscript`.
 pub(super) static NAMELIST_SUBSCRIPT: Rule = Rule {
     code: "I006",
     name: "namelist-subscript",
@@ -121,7 +114,6 @@ constants and from the other values in the file.
     ..INPUT_RULE_DEFAULTS
 };
 
-/// The rule I007, `value-overflows`.
 pub(super) static VALUE_OVERFLOWS: Rule = Rule {
     code: "I007",
     name: "value-overflows",
@@ -138,7 +130,6 @@ number becomes infinite, so the program runs with a different value from the one
     ..INPUT_RULE_DEFAULTS
 };
 
-/// The rule I008, `unknown-namelist-group`.
 pub(super) static UNKNOWN_NAMELIST_GROUP: Rule = Rule {
     code: "I008",
     name: "unknown-namelist-group",
@@ -154,7 +145,6 @@ library's source files to the command line.
     ..INPUT_RULE_DEFAULTS
 };
 
-/// The rule I009, `namelist-variable-undefined`.
 pub(super) static NAMELIST_VARIABLE_UNDEFINED: Rule = Rule {
     code: "I009",
     name: "namelist-variable-undefined",

@@ -27,7 +27,6 @@ const MAX_LOADED_BYTES: u64 = 8 << 20;
 pub struct InputFile {
     /// The unit or `FILE=` value under which the program reads the file, if the user specified it.
     pub name: Option<String>,
-    /// The file's path.
     pub path: PathBuf,
     /// The file's contents, unless the file is too large or cannot be read.
     pub bytes: Option<Vec<u8>>,

@@ -29,7 +29,6 @@ pub trait Analysis: Sync {
     const NEEDS_WHOLE_PROGRAM: bool = false;
     /// Whether the analysis reads the declarations of variables that a procedure includes but never mentions.
     const NEEDS_UNUSED_DECLARATIONS: bool = true;
-    /// The options of the analysis.
     type Options;
     /// The facts about a file that are needed to analyse other files.
     type Summary: Send + Sync;
@@ -83,7 +82,6 @@ impl<A: Analysis> AnalysisState<A> {
         AnalysisState { analysis: A::new(options), summaries: FileSummaries::default() }
     }
 
-    /// Returns the analysis.
     pub fn analysis(&self) -> &A {
         &self.analysis
     }
@@ -145,7 +143,6 @@ impl<'p, A: Analysis> Session<'p, A> {
         Session { project: collector.project(), state }
     }
 
-    /// Returns the project that is being analysed.
     pub fn project(&self) -> &'p Project {
         self.project
     }

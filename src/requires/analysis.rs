@@ -21,7 +21,6 @@ use crate::backward::{CalleeDummy, FileConditions, Options, PreconditionSummary,
 /// The options of `requires`.
 #[derive(Clone, Debug)]
 pub struct RequireOptions {
-    /// The solver for conditions.
     pub solver: DecisionProcedure,
     /// The statements that count as failures.
     pub failures: FailureOptions,

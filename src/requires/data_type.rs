@@ -23,7 +23,6 @@ pub enum ElementType {
 const MAX_DEPTH: u8 = 6;
 
 impl SchemaType {
-    /// Returns the type of a variable.
     pub fn for_variable(resolved: &Resolved, symbol: SymbolId) -> Self {
         let variable = resolved.symbol(symbol);
         SchemaType::new(resolved, variable.type_, variable.shape.as_ref(), 0)

@@ -40,9 +40,7 @@ pub struct ProcedureRequirements {
 pub struct ArgumentRecord {
     /// The argument's name, in lower case.
     pub name: String,
-    /// The argument's type.
     pub type_: SchemaType,
-    /// Whether the argument is OPTIONAL.
     pub is_optional: bool,
 }
 

@@ -9,7 +9,6 @@ use super::reasons::FailureReason;
 use super::rules;
 use crate::backward::{self, Kind, Requirement, SourceLocation, UnitRequirements, VariableRoot};
 
-/// Returns the findings of a unit.
 pub(super) fn unit_findings(
     tree: &Tree,
     unit: UnitId,

@@ -8,7 +8,6 @@ pub(super) const ALL: &[&Rule] = &[&CALL_ALWAYS_FAILS, &NEVER_RETURNS, &REQUIREM
 /// The defaults of the R rules.
 const REQUIREMENT_RULE: Rule = Rule { commands: &["requires"], ..Rule::DEFAULT };
 
-/// The rule R001, `call-always-fails`.
 pub static CALL_ALWAYS_FAILS: Rule = Rule {
     code: "R001",
     name: "call-always-fails",
@@ -62,7 +61,6 @@ end subroutine
     ..REQUIREMENT_RULE
 };
 
-/// The rule R002, `never-returns`.
 pub(super) static NEVER_RETURNS: Rule = Rule {
     code: "R002",
     name: "never-returns",
@@ -100,7 +98,6 @@ end subroutine
     ..REQUIREMENT_RULE
 };
 
-/// The rule R003, `requirement-undocumented`.
 pub static REQUIREMENT_UNDOCUMENTED: Rule = Rule {
     code: "R003",
     name: "requirement-undocumented",

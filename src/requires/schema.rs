@@ -59,7 +59,6 @@ pub fn schema(procedure: &ProcedureRequirements, approximate: bool) -> Value {
     document
 }
 
-/// Returns the JSON Schema of a Fortran type.
 fn type_schema(schema_type: &SchemaType) -> Value {
     let mut schema = match &schema_type.base {
         ElementType::Intrinsic(Type::Integer(_)) => json!({ "type": "integer" }),
@@ -97,7 +96,6 @@ struct PropertyPath {
 }
 
 impl PropertyNames<'_> {
-    /// Converts a requirement to a schema.
     fn requirement_schema(&self, requirement: &Requirement) -> Value {
         let condition = requirement.displayed_condition();
         let mut left = Vec::new();

@@ -30,6 +30,8 @@
 //! - *A procedure's summary does not depend on the order of queries* (`procedures::Summaries`). Call chains may have
 //!   any length, and recursive procedures get a conservative summary.
 
+#![warn(missing_docs)]
+
 pub mod flow;
 pub mod names;
 pub mod procedures;

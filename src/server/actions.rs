@@ -22,7 +22,6 @@ pub(super) struct ActionContext<'s> {
     pub background_findings: &'s [Finding],
 }
 
-/// Returns the code actions for a range.
 pub(super) fn actions(subject: &ActionContext<'_>, range: Range) -> Vec<CodeAction> {
     let (first, last) =
         (subject.positions.line_column(range.start).line, subject.positions.line_column(range.end).line);
@@ -106,7 +105,6 @@ fn action(subject: &ActionContext<'_>, title: String, edits: Vec<TextEdit>) -> C
     CodeAction { title, kind: Some(CodeActionKind::QuickFix), edit: Some(edit), ..CodeAction::default() }
 }
 
-/// Converts a line insertion to an edit.
 pub(super) fn insertion_edit(positions: &PositionMap<'_>, insertion: &LineInsertion) -> TextEdit {
     let LineInsertion { before_line, text } = insertion;
     line_change_edit(positions, &LineChange { first_line: *before_line, line_count: 0, lines: vec![text.clone()] })

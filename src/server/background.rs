@@ -199,9 +199,7 @@ pub(super) struct BackgroundAnalysis<'l> {
     pub project: &'l Project,
     /// The log of the files that are read, against which the project's cache checks its results.
     pub input_log: &'l InputLog,
-    /// The options of the interprocedural rules.
     pub lint: &'l LintOptions,
-    /// The options for checking data files.
     pub inputs: &'l InputOptions,
     /// Data files, and the programs that read them.
     pub data: &'l [DataSettings],

@@ -58,7 +58,6 @@ impl Documents {
         self.0.read().unwrap_or_else(PoisonError::into_inner).get(path).cloned()
     }
 
-    /// Returns the paths of all open documents.
     pub(super) fn paths(&self) -> Vec<PathBuf> {
         self.0.read().unwrap_or_else(PoisonError::into_inner).keys().cloned().collect()
     }
@@ -75,7 +74,6 @@ pub(super) fn is_fortran(path: &Path, language: &str, text: &str) -> bool {
     discovery::is_fortran(path) || language.contains("fortran") && !is_namelist
 }
 
-/// Applies one change to the text of a document.
 fn apply_change(text: String, change: TextDocumentContentChangeEvent) -> String {
     match change {
         TextDocumentContentChangeEvent::TextDocumentContentChangeWholeDocument(replacement) => replacement.text,
@@ -109,7 +107,6 @@ fn file_path(bytes: &[u8]) -> PathBuf {
     PathBuf::from(String::from_utf8_lossy(bytes).trim_start_matches('/'))
 }
 
-/// Decodes the percent escapes in a string.
 fn percent_decoded(text: &str) -> Vec<u8> {
     let mut bytes = Vec::new();
     let mut rest = text.as_bytes();

@@ -94,7 +94,6 @@ fn initialize_request(connection: &Connection) -> anyhow::Result<(RequestId, Ini
     }
 }
 
-/// Returns the editor's workspace folders.
 #[allow(deprecated, reason = "older editors know no folders")]
 fn workspace_roots(parameters: &InitializeParams) -> Vec<PathBuf> {
     match &parameters.workspace_folders_initialize_params.workspace_folders {
@@ -105,7 +104,6 @@ fn workspace_roots(parameters: &InitializeParams) -> Vec<PathBuf> {
     }
 }
 
-/// Returns the features that the server offers.
 fn capabilities(hints: bool) -> ServerCapabilities {
     let kinds = vec![CodeActionKind::QuickFix, CodeActionKind::RefactorRewrite];
     let actions = CodeActionOptions { code_action_kinds: Some(kinds), ..CodeActionOptions::default() };

@@ -42,7 +42,6 @@ impl<'t> LineIndex<'t> {
         start + line.len()
     }
 
-    /// Converts a byte offset to a protocol position.
     pub(super) fn position(&self, offset: usize) -> Position {
         let mut offset = offset.min(self.text.len());
         while !self.text.is_char_boundary(offset) {

@@ -20,15 +20,12 @@ pub(super) const STACK_BYTES: usize = 64 << 20;
 /// The files of the project, and the options for reading and analysing them.
 #[derive(Debug)]
 pub struct ServerSettings {
-    /// The options for reading files.
     pub source: SourceOptions,
     /// The files of the project, in order.
     pub paths: Vec<PathBuf>,
     /// The options of the analysis that runs after each edit.
     pub assist: AssistOptions,
-    /// The options of the interprocedural rules.
     pub lint: LintOptions,
-    /// The options for checking data files.
     pub inputs: InputOptions,
     /// Data files, and the programs that read them.
     pub data: Vec<DataSettings>,
@@ -43,7 +40,6 @@ pub struct ServerSettings {
 pub struct DataSettings {
     /// The unit number or file name that the program uses, if it is configured.
     pub name: Option<String>,
-    /// The data file.
     pub path: PathBuf,
     /// The sources of the program: a file, or a directory.
     pub sources: PathBuf,

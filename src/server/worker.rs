@@ -38,9 +38,7 @@ pub(super) struct Worker<'w> {
     pub queue: &'w JobQueue,
     pub sender: Sender<Message>,
     pub board: DiagnosticBoard,
-    /// Reads the configuration.
     pub load_settings: &'w LoadSettings<'w>,
-    /// The editor's workspace folders.
     pub roots: Vec<PathBuf>,
     /// The threads that index files.
     pub driver: Driver,
@@ -295,7 +293,6 @@ impl Worker<'_> {
     }
 }
 
-/// Returns the response to a cancelled request.
 pub(super) fn cancelled_response(id: lsp_server::RequestId) -> Response {
     Response::new_err(id, ErrorCode::RequestCanceled as i32, "cancelled".to_owned())
 }

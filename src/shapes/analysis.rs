@@ -29,7 +29,6 @@ pub struct ShapeOptions {
     pub report_possible: bool,
     /// The rules that `allow` comments can name.
     pub rules: Registry,
-    /// The severities of the rules.
     pub levels: Levels,
     /// The facts about variables that the user states in the configuration.
     pub facts: Vec<StatedFact>,

@@ -26,7 +26,6 @@ pub(super) type Extents = Option<Vec<Term>>;
 /// Collects the proof obligations of one statement, such as that each subscript is within its bounds.
 #[derive(Default)]
 pub(super) struct ObligationCollector {
-    /// The obligations collected so far.
     pub obligations: StatementObligations,
     /// The conditions under which the subexpression that is being visited is evaluated.
     guard: Vec<Condition>,

@@ -116,7 +116,6 @@ impl SatisfiedProvisos {
 /// The options for the analysis of one file.
 #[derive(Clone)]
 pub(super) struct FileRequest<'v> {
-    /// The solver for conditions.
     pub solver: DecisionProcedure,
     /// The cache of solver answers, which is shared between files.
     pub answers: Arc<SharedAnswers>,

@@ -20,7 +20,6 @@ pub type DescribeReads = fn(&FileView<'_>, &[(StatementId, &str)]) -> Vec<Vec<No
 /// The cached results for a file.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub struct FileShapeSummary {
-    /// The summaries of the file's public procedures.
     pub procedures: PublicProcedures<Arc<ProcedureSummary>>,
     /// The findings of each program unit, with a list of the findings among them that concern out-of-bounds subscripts.
     pub findings: Vec<(Vec<Finding>, Vec<OutOfBoundsFinding>)>,

@@ -13,7 +13,6 @@ use crate::forward::{Assumption, ProcedureSummary};
 /// A statement for which the analysis could not decide whether a shape or bounds check certainly fails.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct UndecidedStatement {
-    /// The line of the statement.
     pub line: u32,
     /// The statement's obligations that do not always hold, each with its rule.
     pub obligations: Vec<(&'static Rule, String)>,
@@ -47,12 +46,10 @@ pub struct ListedProcedure {
     /// The procedure's summary, which holds its preconditions, or `None` for a main program.
     procedure: Option<Arc<ProcedureSummary>>,
     undecided: Vec<UndecidedStatement>,
-    /// The details to show.
     pub options: ListingOptions,
 }
 
 impl ListedProcedure {
-    /// Creates the entry for a unit.
     pub fn new(
         tree: &Tree,
         unit: UnitId,

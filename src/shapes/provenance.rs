@@ -7,7 +7,6 @@ use camfort_math::symbolic::Condition;
 use super::rules;
 use crate::forward::{CheckedStatement, FactContradiction, Obligation, Subject, SymbolicUnit, Verdict};
 
-/// Maximum number of facts that one finding shows.
 const MAX_SHOWN_FACTS: usize = 5;
 
 /// Adds one remark to a statement's finding for each program fact on which the finding depends.

@@ -72,7 +72,6 @@ impl<'v> Schedule<'v> {
         Schedule { view, program, other_summaries: summaries, calls: traced, components }
     }
 
-    /// Returns the calls of the file.
     pub(super) fn calls(&self) -> &FileCalls<'v> {
         self.calls.get()
     }

@@ -308,7 +308,6 @@ impl ObligationCollector {
     }
 }
 
-/// Wraps a reference in an expression with the same span.
 fn as_expression(reference: &Reference) -> Expression {
     let first = reference.parts[0].name.span;
     let last = reference.parts.last().map_or(first, |part| part.lists.last().map_or(part.name.span, |list| list.span));

@@ -19,7 +19,6 @@ use crate::forward::{
 };
 
 impl UnitAnalysis<'_> {
-    /// Builds the summary of a procedure.
     pub(super) fn summary(
         &self,
         unit: &mut SymbolicUnit<'_>,
@@ -102,7 +101,6 @@ impl UnitAnalysis<'_> {
         }
     }
 
-    /// Summarises the dummy arguments of a procedure.
     fn dummies(
         &self,
         unit: &mut SymbolicUnit<'_>,
@@ -203,7 +201,6 @@ fn shared_changes(unit: &SymbolicUnit<'_>) -> SharedChanges {
     changes
 }
 
-/// Returns whether a procedure may end the program.
 fn may_stop(unit: &SymbolicUnit<'_>) -> bool {
     unit.code.flow.statements.iter().any(|&id| match unit.code.tree.statements[id].kind.executed_statement() {
         StatementKind::Stop { .. } | StatementKind::Unparsed(_) | StatementKind::MacroStatement(_) => true,

@@ -91,7 +91,6 @@ fn mark(texts: &camfort_source::SourceTexts, span: Span, label: &str) -> Mark {
     Mark { location: Location::from_span(texts, span), label: label.to_owned(), is_primary: true }
 }
 
-/// Records the obligation that fails in a finding.
 fn record_failed_obligation(unit: &SymbolicUnit<'_>, obligation: &Obligation, finding: &mut Finding) {
     finding.marks.push(mark(&unit.code.tree.source.texts, obligation.span, "fails here"));
     obligation.subject.quoted_code().into_iter().for_each(|code| finding.add_subject(code));

@@ -30,10 +30,8 @@ pub use solver::{Answer, Comparison, Solver, compare};
 /// The choice of decision procedure.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub enum DecisionProcedure {
-    /// Uses [`Z3`].
     #[default]
     Z3,
-    /// Uses the [`Native`] procedure.
     Native,
     /// Uses [`Both`], which runs Z3 and the native procedure and compares their answers.
     Both,

@@ -16,7 +16,6 @@ pub enum Answer {
 /// The result of comparing two sets of index vectors for equality.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Comparison {
-    /// The sets are equal.
     Same,
     /// This vector is only in the left set.
     OnlyLeft(Vec<i64>),

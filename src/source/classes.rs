@@ -76,7 +76,6 @@ pub fn indentation(text: &[u8]) -> usize {
     8 * words.len()
 }
 
-/// Removes trailing blanks.
 pub(super) fn trim_end(text: &[u8]) -> &[u8] {
     let end = text.iter().rposition(|&byte| !is_blank(byte)).map_or(0, |last| last + 1);
     &text[..end]

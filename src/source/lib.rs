@@ -10,6 +10,8 @@
 //! form), `cook` (statement text in both forms), `preprocess` (directives, macros and the choice of further
 //! [configurations](Configuration)).
 
+#![warn(missing_docs)]
+
 mod classes;
 mod comments;
 mod configuration;

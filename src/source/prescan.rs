@@ -208,7 +208,6 @@ pub(super) struct Prescanner<'o> {
     pub included_by_directive: Vec<(Vec<u8>, Span)>,
     /// The number of conditionals that were open when the current file was entered.
     pub conditionals_before: usize,
-    /// Number of bytes included so far.
     pub included_bytes: usize,
     /// In free form, whether the next line continues the current statement.
     pub continuation: Continuation,

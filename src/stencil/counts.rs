@@ -12,7 +12,6 @@ use crate::SpecificationVerdicts;
 pub struct CheckCounts {
     /// The number of specifications in comments.
     pub checked_count: usize,
-    /// The number of specifications that hold.
     pub holding_count: usize,
 }
 
@@ -44,7 +43,6 @@ impl CheckCounts {
 /// The numbers of computations and specifications that `infer` reports in its summary.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct InferenceCounts {
-    /// The number of array computations.
     computations: usize,
     /// The number of computations with at least one specification.
     specified_computations: usize,

@@ -76,7 +76,6 @@ pub enum AnalysisDepth {
 /// The options and caches of a stencil analysis, which last for a whole run.
 #[derive(Debug)]
 pub struct Stencils {
-    /// The options of the run.
     pub options: StencilOptions,
     solver_cache: AnswerCache,
     drafts: DraftCache,
@@ -96,7 +95,6 @@ pub fn summarise(view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSumm
 }
 
 impl Stencils {
-    /// Creates the state with empty caches.
     pub fn new(options: StencilOptions) -> Self {
         Stencils {
             options,
@@ -179,7 +177,6 @@ impl StencilFile<'_> {
         }
     }
 
-    /// Returns the input for checking the file.
     pub fn check_input<'s>(&'s self, scopes: &'s RegionScopes<'s>) -> CheckInput<'s> {
         CheckInput {
             scopes,

@@ -50,7 +50,6 @@ pub struct Counts {
 }
 
 impl Counts {
-    /// Returns the counts of one file.
     pub fn from_file(file: &FileSurvey) -> Self {
         let mut counts = Counts { sizes: file.sizes, assignments: file.assignments.len() as u64, ..Counts::default() };
         for assignment in &file.assignments {
@@ -99,7 +98,6 @@ impl Counts {
         }
     }
 
-    /// Returns the number of array computations.
     pub fn computations(&self) -> u64 {
         self.categories.values().sum()
     }
@@ -141,12 +139,10 @@ fn add<K: Ord + Clone>(sum: &mut Histogram<K>, addend: &Histogram<K>) {
 /// The results of a survey: the counts of each package, keyed by package name.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Study {
-    /// The counts of each package, keyed by package name.
     pub packages: BTreeMap<String, Counts>,
 }
 
 impl Study {
-    /// Adds the given counts to a package.
     pub fn add(&mut self, package: &str, counts: &Counts) {
         self.packages.entry(package.to_owned()).or_default().add(counts);
     }

@@ -13,7 +13,6 @@ use camfort_stencil::spec::{Region, union_to_region};
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 #[serde(into = "String", try_from = "String")]
 pub enum SpecificationOutcome {
-    /// An exact specification.
     Exact,
     /// Only an upper bound (`atMost`).
     AtMost,

@@ -14,7 +14,6 @@ use super::partial::FileName;
 pub struct Package {
     /// The name of the package's directory, or the whole path if that name is ambiguous.
     pub name: String,
-    /// The package's directory.
     pub directory: PathBuf,
     /// The package's files, sorted by path.
     pub files: Vec<PathBuf>,

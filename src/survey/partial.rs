@@ -37,7 +37,6 @@ impl PartialHeader {
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct FileName {
-    /// The name of the file's package.
     pub package: String,
     /// The path below the package's directory, with slashes.
     pub path: String,
@@ -61,7 +60,6 @@ pub struct FileCounts {
 pub struct Digest(u128);
 
 impl Digest {
-    /// Computes the digest of the given bytes.
     pub fn new(bytes: &[u8]) -> Self {
         Digest(fnv1a(bytes))
     }
@@ -83,7 +81,6 @@ impl TryFrom<String> for Digest {
 
 /// The reason why a file of partial survey results cannot be used.
 #[derive(Debug, Error)]
-#[allow(missing_docs, reason = "the messages say it")]
 pub enum PartialError {
     #[error("cannot be read: {0}")]
     Io(#[from] io::Error),
@@ -139,7 +136,6 @@ impl<R: BufRead> PartialReader<R> {
         Ok(Some(PartialReader { input, header, line: 1, complete_length: text.len() as u64 }))
     }
 
-    /// Returns the header.
     pub fn header(&self) -> &PartialHeader {
         &self.header
     }

@@ -12,7 +12,6 @@ const MAX_SAMPLES: usize = 3;
 /// One array computation with its source location. Occurrences are ordered by location.
 #[derive(Clone, Debug)]
 pub struct Occurrence {
-    /// The package and path of the source file.
     pub file: FileName,
     /// The assignment, with every array except this computation's array removed.
     pub assignment: Assignment,

@@ -22,6 +22,8 @@
 //!   type and result shape, and how to evaluate it on integers. Only `requires` and `inputs` match intrinsics by name,
 //!   to simplify and evaluate conditions on reals and strings.
 
+#![warn(missing_docs)]
+
 pub mod ast;
 pub mod directives;
 pub mod format;

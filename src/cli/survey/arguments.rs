@@ -8,7 +8,6 @@ use clap::{Args, Subcommand};
 use crate::arguments::{ExcludeArguments, SourceArguments};
 use crate::choices::Choice;
 
-/// The examples at the end of `camfort-rs survey --help`.
 pub(crate) const SURVEY_EXAMPLES: &str = "\
 Examples:
   camfort-rs survey src/                           print the tables for one package

@@ -34,7 +34,6 @@ use camfort_survey::render::rows::CsvRows;
 use camfort_survey::render::{Heading, LevelOfDetail, render};
 use camfort_survey::{Counts, FileSurvey, Study, Survey, SurveyOptions};
 
-/// Runs the command.
 pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     if let Some(SurveyCommand::Merge(arguments)) = &arguments.command {
         return merge(arguments, terminal);

@@ -12,7 +12,6 @@ pub struct LineChange {
     /// The number of the first line to replace, counted from 1. If `line_count` is 0, the new lines are inserted above
     /// this line.
     pub first_line: u32,
-    /// Number of lines to be replaced.
     pub line_count: u32,
     /// The new lines, without line ends.
     pub lines: Vec<Vec<u8>>,

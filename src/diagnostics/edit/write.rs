@@ -26,20 +26,10 @@ pub enum WriteError {
     OwnerLost(PathBuf),
     /// An extended attribute could not be copied to the new file.
     #[error("'{}' would lose its attribute '{}'", .path.display(), .attribute.display())]
-    AttributeLost {
-        /// The file.
-        path: PathBuf,
-        /// The attribute's name.
-        attribute: OsString,
-    },
+    AttributeLost { path: PathBuf, attribute: OsString },
     /// Any other system error.
     #[error("'{}' could not be written: {source}", .path.display())]
-    System {
-        /// The file.
-        path: PathBuf,
-        /// The underlying error.
-        source: io::Error,
-    },
+    System { path: PathBuf, source: io::Error },
 }
 
 /// Replaces the contents of the file at `path` with `new`, if they still equal `original`.

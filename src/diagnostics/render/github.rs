@@ -5,7 +5,6 @@ use std::path::Path;
 
 use crate::{Finding, Severity, paths};
 
-/// Returns the command for a finding.
 pub(super) fn command(root: &Path, finding: &Finding) -> String {
     let kind = match finding.severity {
         Severity::Error => "error",
@@ -36,7 +35,6 @@ fn escape_data(text: &str) -> String {
     text.replace(char::is_control, "\u{FFFD}")
 }
 
-/// Escapes the value of a property.
 fn escape_property(text: &str) -> String {
     escape_data(text).replace(':', "%3A").replace(',', "%2C")
 }

@@ -19,7 +19,6 @@ use crate::edit::LineChange;
 use crate::{DataRecord, Entry, FileSummary, Finding, Fix, Location, Mark, Report, Suggestion};
 use camfort_source::{LineColumn, SourceForm, SourceTexts, Span};
 
-/// The version of the format.
 pub const VERSION: u32 = 1;
 
 /// The JSON document, with one record per line so that it works with `diff` and `grep`. The document's first array is
@@ -33,7 +32,6 @@ pub struct JsonDocument {
 }
 
 impl JsonDocument {
-    /// Returns an empty document.
     pub fn new(contents: Contents) -> Self {
         let findings_alone = contents == Contents::Findings;
         let [files, entries] = [JsonList::default(), JsonList::spooled()];

@@ -36,7 +36,6 @@ pub enum Format {
     Full,
     /// One line per finding, for people and editors.
     Concise,
-    /// One JSON document.
     Json,
     /// JSON, one record per line.
     Jsonl,
@@ -46,7 +45,6 @@ pub enum Format {
     Github,
     /// The Code Quality report of GitLab.
     Gitlab,
-    /// JUnit XML.
     Junit,
     /// One self-contained page for a browser.
     Html,
@@ -67,7 +65,6 @@ impl Format {
 /// The settings for printing the findings of a run.
 #[derive(Clone, Debug)]
 pub struct Output {
-    /// The format.
     pub format: Format,
     /// All known rules.
     pub registry: Registry,
@@ -162,7 +159,6 @@ impl RenderedFile {
 pub struct ReportedFinding {
     /// The severity, after applying the configuration.
     pub severity: Severity,
-    /// The rule that reported the finding.
     pub rule: &'static Rule,
     /// The reason why the finding cannot change a result, if there is one.
     pub harmless: Option<Harmless>,
@@ -281,7 +277,6 @@ pub struct EmittedFile {
 }
 
 impl Document {
-    /// Creates an empty document in the format of `output`.
     pub fn new(output: &Output, contents: Contents) -> Self {
         Document {
             format: output.format,

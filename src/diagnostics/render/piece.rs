@@ -14,12 +14,10 @@ pub enum Contents {
 pub struct Piece {
     /// The index among the file's findings, or `None` for other text.
     pub finding: Option<usize>,
-    /// The text.
     pub text: String,
 }
 
 impl Piece {
-    /// Creates a piece that reports a finding.
     pub fn for_finding(number: usize, text: String) -> Self {
         Piece { finding: Some(number), text }
     }

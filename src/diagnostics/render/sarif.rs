@@ -14,7 +14,6 @@ use super::json;
 use crate::edit::LineChange;
 use crate::{Finding, Fix, Level, Location, Registry, Rule, Suggestion, explanation, paths};
 
-/// The URL of the SARIF schema.
 const SCHEMA: &str = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/os/schemas/sarif-schema-2.1.0.json";
 /// The name and version of this tool's fingerprint scheme (SARIF section 3.27.17).
 const FINGERPRINT_SCHEME: &str = "lineText/v1";

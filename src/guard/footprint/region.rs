@@ -20,7 +20,6 @@ const MAX_PASSES: usize = 4;
 pub(super) struct GuardedRegion {
     /// The ranges of the counters that the conditions restrict.
     narrowed_ranges: FxHashMap<usize, SymbolicSubscript>,
-    /// A hash of all conditions.
     pub conditions_hash: u64,
     /// A hash of the conditions that restrict no range, or 0 if there are none.
     pub residual_hash: u64,

@@ -168,7 +168,6 @@ impl<'t> UnitValues<'t> {
         is_in_unit_scope && !(variable.is_dummy || variable.is_saved || variable.in_common || variable.use_associated)
     }
 
-    /// Returns the value of an expression.
     pub(super) fn evaluate(&self, position: FlowPosition, expression: &Expression) -> TextualSum {
         sum_with(expression, &self.file.tree.names, &|operand| {
             let reference =
@@ -182,7 +181,6 @@ impl<'t> UnitValues<'t> {
         })
     }
 
-    /// Returns the value of a subscript or an argument.
     pub(super) fn evaluate_subscript(&self, position: FlowPosition, item: &Argument) -> SymbolicSubscript {
         SymbolicSubscript::from_argument(item, &|expression| self.evaluate(position, expression))
     }

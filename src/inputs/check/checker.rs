@@ -44,7 +44,6 @@ pub(super) struct OpenDataFile<'d> {
     pub(super) is_used: bool,
     /// Whether anything was ever read from the file, including before a rewind.
     pub(super) was_ever_read: bool,
-    /// Whether the position in the file is unknown.
     pub(super) is_position_unknown: bool,
     /// Whether the program may have written or replaced the file, so that REWIND does not restore a known state.
     may_be_overwritten: bool,
@@ -81,7 +80,6 @@ impl OpenDataFile<'_> {
 /// The result of checking data files against a reading plan.
 #[derive(Debug, Default)]
 pub struct CheckedData {
-    /// The faults in the data.
     pub faults: Vec<DataFault>,
     /// The files that cannot be read, each with the reason.
     pub unreadable: Vec<(PathBuf, String)>,

@@ -12,7 +12,6 @@ use crate::plan::{Caught, FailurePoint, PlanSite, Step};
 pub struct DataPath {
     /// The index of the corresponding input file in the reading plan.
     pub file: usize,
-    /// The path of the data file.
     pub path: PathBuf,
     /// The text to check, if it differs from the contents on disk.
     pub text: Option<Arc<str>>,
@@ -23,13 +22,10 @@ pub struct DataPath {
 pub struct DataFault {
     /// The index of the data file in the list of files being checked.
     pub data_file: usize,
-    /// The position of the fault.
     pub position: DataPosition,
     /// The text at the position of the fault.
     pub text: String,
-    /// The kind of fault.
     pub kind: DataFaultKind,
-    /// The location of the READ statement that encounters the fault.
     pub read_site: PlanSite,
     /// The failure that the fault causes in the program, if any.
     pub failure: Option<FailurePoint>,

@@ -17,7 +17,6 @@ use crate::plan::*;
 type ReadTarget = (Option<DataVariableId>, Option<usize>, DataType);
 
 impl<'p> Checker<'p, '_> {
-    /// Executes a READ.
     pub(super) fn execute_read(&mut self, read: &'p ReadStep) -> Continuation {
         self.sequence_number += 1;
         if let PlannedForm::Other(_) = &read.form {
@@ -91,7 +90,6 @@ impl<'p> Checker<'p, '_> {
         }
     }
 
-    /// Reads the items of a READ.
     fn read_items(&mut self, read: &'p ReadStep) -> ReadOutcome {
         if let PlannedForm::Format(format) = &read.form {
             if !self.formats.contains_key(format.as_str()) {
@@ -343,7 +341,6 @@ impl<'p> Checker<'p, '_> {
 enum ReadOutcome {
     /// The READ completed. Any invalid values have been reported.
     Completed,
-    /// The READ reached the end of the file.
     EndOfFile,
     /// The READ encountered an invalid value, and the program handles the error.
     Failed,

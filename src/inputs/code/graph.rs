@@ -68,7 +68,6 @@ pub struct CodeVariable {
 /// The procedures and main programs of a file.
 #[derive(Clone, Debug, Default)]
 pub struct FileCode {
-    /// The path of the source file.
     pub path: String,
     /// The procedures, in source order.
     pub procedures: Vec<ProcedureCode>,
@@ -134,7 +133,6 @@ pub struct ProcedureCode {
     pub is_main: bool,
     /// Whether this is an external procedure, which other files may call by its name alone.
     pub is_external: bool,
-    /// The path of the source file.
     pub path: String,
     /// The paths of the source file and of its included files. A file is listed once for each inclusion.
     pub paths: Arc<[String]>,
@@ -164,7 +162,6 @@ pub struct ProcedureCode {
 pub struct CodeNode {
     /// The statement's source line.
     pub site: CodeLine,
-    /// The statement's operation.
     pub kind: NodeKind,
 }
 
@@ -185,19 +182,15 @@ pub enum NodeKind {
     Do(DoLoop),
     /// Ends an iteration of a loop. Holds the node at which the loop begins.
     LoopBack(CodeNodeId),
-    /// Executes a READ statement.
     Read(Box<ReadStatement>),
     /// Connects a unit to a file.
     Open(Box<OpenStatement>),
     /// Repositions or closes a file.
     Position(DataExpression, Positioning, CodeNodeId),
-    /// Calls a procedure.
     Call(Box<Invocation>),
     /// Ends the program with a failure and a message.
     Fail(String),
-    /// Ends the program.
     Stop,
-    /// Ends the procedure.
     Return,
     /// Unmodelled code. Everything after it is unknown.
     Unmodelled,
@@ -207,15 +200,12 @@ pub enum NodeKind {
 #[derive(Clone, PartialEq, Debug)]
 pub struct DoLoop {
     pub variable: DataVariableId,
-    /// The first value of the loop variable.
     pub lower: DataExpression,
-    /// The loop's limit.
     pub upper: DataExpression,
     /// The loop's step, or `None` if the step is not a constant.
     pub step: Option<i64>,
     /// The first node of the body.
     pub body: CodeNodeId,
-    /// The node after the loop.
     pub after: CodeNodeId,
 }
 
@@ -255,7 +245,6 @@ pub struct ReadStatement {
 /// The way in which a READ interprets its input: list-directed, formatted or namelist.
 #[derive(Clone, PartialEq, Debug)]
 pub enum ReadForm {
-    /// List-directed.
     List,
     /// Formatted. Holds the format text, including its parentheses.
     Formatted(String),
@@ -289,9 +278,7 @@ pub enum InputItem {
     /// An implied DO.
     Loop {
         variable: DataVariableId,
-        /// The first value of the loop variable.
         lower: DataExpression,
-        /// The loop's limit.
         upper: DataExpression,
         step: DataExpression,
         /// The items of each iteration.
@@ -324,9 +311,7 @@ pub struct OpenStatement {
     pub file_text: Option<String>,
     /// Whether the statement has `STATUS='SCRATCH'`.
     pub is_scratch: bool,
-    /// Whether the statement has `DECIMAL='COMMA'`.
     pub decimal_comma: bool,
-    /// Whether the statement has `BLANK='ZERO'`.
     pub blank_zero: bool,
     /// Whether the statement opens a text file and positions it at the start.
     pub is_text: bool,
@@ -409,7 +394,6 @@ pub struct Invocation {
     pub message: String,
     /// Whether the callee takes arguments and may be declared in a missing module or a missing include file.
     pub may_be_library: bool,
-    /// The kind of reference.
     pub kind: CallKind,
     pub next: CodeNodeId,
 }
@@ -417,13 +401,10 @@ pub struct Invocation {
 /// Whether an argument is present.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Presence {
-    /// The argument is present.
     Present,
-    /// The argument is omitted.
     Absent,
     /// The argument is present exactly if the caller's dummy argument at this position is present.
     SameAsDummy(usize),
-    /// The argument's presence is unknown.
     Unknown,
 }
 
@@ -437,7 +418,6 @@ pub enum ActualArgument {
     None,
 }
 
-/// Returns the successors of a node.
 pub(crate) fn successors(kind: &NodeKind) -> SmallVec<[CodeNodeId; 3]> {
     match kind {
         NodeKind::Pass(next)

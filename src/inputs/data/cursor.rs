@@ -11,9 +11,7 @@ const CHUNK_BYTES: usize = 1 << 16;
 /// A position in a data file. Both numbers count from 1, and columns count bytes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct DataPosition {
-    /// The line.
     pub line: u32,
-    /// The column.
     pub column: u32,
 }
 

@@ -91,7 +91,6 @@ const MAX_EXPONENT: i64 = 9999;
 type NumberResult<T> = Result<T, NumberFault>;
 
 impl FormattedReader {
-    /// Creates a reader.
     pub fn new() -> Self {
         FormattedReader {
             record: Vec::new(),
@@ -120,7 +119,6 @@ impl FormattedReader {
         self.scale = 0;
     }
 
-    /// Reads the next item.
     pub fn read_item(&mut self, cursor: &mut Cursor<'_>, format: &FormatSteps, item: DataType) -> Scanned {
         // Except for the first item, the runtime reads the decimal mode before it executes the preceding control
         // descriptors.

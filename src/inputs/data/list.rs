@@ -50,9 +50,7 @@ pub(super) enum SkippedInput {
 
 /// The reasons why reading can end without a value.
 pub(super) enum ReadEnd {
-    /// A null value.
     Null,
-    /// The end of the file.
     EndOfFile,
     /// An invalid value.
     Invalid(ValueFaultKind),
@@ -67,7 +65,6 @@ pub fn is_separator(byte: Option<u8>) -> bool {
 }
 
 impl ListReader {
-    /// Creates a reader for a list-directed READ.
     pub fn new(decimal_comma: bool) -> Self {
         ListReader {
             decimal_comma,
@@ -86,7 +83,6 @@ impl ListReader {
         }
     }
 
-    /// Creates a reader for the values of a namelist.
     pub fn for_namelist(decimal_comma: bool) -> Self {
         ListReader { in_namelist: true, is_first: false, ..ListReader::new(decimal_comma) }
     }
@@ -120,7 +116,6 @@ impl ListReader {
         self.repeated_value = None;
     }
 
-    /// Reads the next item.
     pub fn read_item(&mut self, cursor: &mut Cursor<'_>, item: DataType) -> Scanned {
         if self.is_first {
             self.is_first = false;

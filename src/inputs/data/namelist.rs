@@ -50,7 +50,6 @@ pub enum GroupEnd {
 /// The I/O condition (error or end of file) that the runtime raises for an invalid group.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum IoCondition {
-    /// An error.
     Error,
     /// End of file, because the runtime searches for a name and finds none.
     EndOfFile,
@@ -59,7 +58,6 @@ pub enum IoCondition {
 /// The result of reading a namelist group.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct GroupRead {
-    /// How the group ended.
     pub end: GroupEnd,
     /// The I/O condition (error or end of file) that the runtime raises at the first fault, if any.
     pub io_condition: Option<IoCondition>,
@@ -134,7 +132,6 @@ enum Preceding {
 }
 
 impl GroupReader<'_, '_> {
-    /// Reports an event.
     fn emit(&mut self, event: NamelistEvent) {
         self.io_condition.get_or_insert(IoCondition::Error);
         (self.on_event)(event);

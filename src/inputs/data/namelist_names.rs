@@ -17,7 +17,6 @@ const MAX_DIGITS: usize = 18;
 pub struct NamelistVariable {
     /// The variable's name, with components: `grid%spacing`.
     pub name: String,
-    /// The variable's type.
     pub data_type: DataType,
     /// The lower and upper bound of each dimension, or `None` for a dimension whose bounds are unknown.
     pub bounds: Vec<Option<(i64, i64)>>,
@@ -321,7 +320,6 @@ impl Triplet {
     }
 }
 
-/// Reads a substring range.
 fn read_substring_range(cursor: &mut Cursor<'_>, variable: usize, length: u32) -> Result<(usize, usize), NameFault> {
     let bracket = cursor.position();
     let subscript_fault = |text: String| NameFault::Subscript(variable, bracket, text);

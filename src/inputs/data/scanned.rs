@@ -6,13 +6,11 @@ use crate::expression::{DataType, Value};
 /// The result of reading one item from a data file.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Scanned {
-    /// A value.
     Value(Field),
     /// A null value, which leaves the variable unchanged.
     Null,
     /// Text that is not a valid value of the type.
     Invalid(ValueFault),
-    /// The end of the file.
     EndOfFile,
 }
 
@@ -43,7 +41,6 @@ pub struct ValueFault {
     pub position: DataPosition,
     /// The value's text, truncated if it is long.
     pub text: String,
-    /// The kind of fault.
     pub kind: ValueFaultKind,
 }
 

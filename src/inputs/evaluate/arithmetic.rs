@@ -69,7 +69,6 @@ pub(super) fn rounded(value: f64, kind: u8) -> Value {
     Value::Real(if kind == 4 { f64::from(value as f32) } else { value }, kind)
 }
 
-/// Applies unary minus.
 pub(crate) fn negate(value: &Value) -> Option<Value> {
     Some(match value {
         Value::Integer(value) => Value::Integer(-value),

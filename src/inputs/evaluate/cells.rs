@@ -58,7 +58,6 @@ impl Store {
         }
     }
 
-    /// Returns the bounds of a variable.
     pub(crate) fn bounds(&self, variable: DataVariableId) -> &[[Option<i64>; 2]] {
         self.bounds.get(variable.index()).map_or(&[], Vec::as_slice)
     }

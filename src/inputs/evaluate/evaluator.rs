@@ -341,7 +341,6 @@ pub(crate) fn section_indices(bounds: &[[Option<i64>; 2]], ranges: &[[i128; 3]],
     indices.iter().map(|index| element_index(bounds, index)).collect()
 }
 
-/// Returns the trip count of a loop.
 pub(crate) fn trip_count(lower: i128, upper: i128, step: i128) -> Option<i128> {
     let distance = upper.checked_sub(lower)?.checked_add(step)?;
     distance.checked_div(step).map(|count| count.max(0))

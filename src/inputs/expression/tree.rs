@@ -122,7 +122,6 @@ pub enum DataSubscript {
 /// The binary operators other than the logical connectives.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[allow(missing_docs, reason = "each is named after its operator")]
 pub enum DataOperator {
     #[serde(rename = "+")]
     Add,
@@ -174,7 +173,6 @@ impl DataOperator {
         })
     }
 
-    /// Returns the operator's Fortran spelling.
     pub fn text(self) -> &'static str {
         match self {
             DataOperator::Add => "+",
@@ -209,12 +207,10 @@ impl Arithmetic for DataExpression {
 }
 
 impl DataExpression {
-    /// Builds an integer constant.
     pub fn integer(value: i64) -> Self {
         DataExpression::Constant(Value::Integer(value.into()))
     }
 
-    /// Builds a logical constant.
     pub fn logical(value: bool) -> Self {
         DataExpression::Constant(Value::Logical(value))
     }
@@ -237,12 +233,10 @@ impl DataExpression {
         DataExpression::Binary(operator, Box::new(left), Box::new(right))
     }
 
-    /// Builds the conjunction of two conditions.
     pub fn and(self, other: DataExpression) -> Self {
         Self::connective(self, other, true)
     }
 
-    /// Builds the disjunction of two conditions.
     pub fn or(self, other: DataExpression) -> Self {
         Self::connective(self, other, false)
     }
@@ -504,7 +498,6 @@ fn fold_integers(operator: DataOperator, left: i128, right: i128) -> Option<Valu
 }
 
 impl DataSubscript {
-    /// Visits the expressions in the subscript.
     fn for_each_operand<'e>(&'e self, visit: &mut dyn FnMut(&'e DataExpression)) {
         match self {
             DataSubscript::Index(index) => visit(index),

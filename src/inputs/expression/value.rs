@@ -22,7 +22,6 @@ pub enum DataType {
 }
 
 impl DataType {
-    /// Returns the largest integer of this kind.
     pub fn largest_integer(kind: u8) -> i128 {
         match kind {
             1 => i8::MAX.into(),

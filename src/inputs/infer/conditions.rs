@@ -47,7 +47,6 @@ pub(super) type ConditionsByRead = FxHashMap<CodeNodeId, Vec<DataCondition>>;
 
 /// An inlined program, with the control-flow information that is needed to compute the conditions on its input.
 pub(crate) struct ProgramFlow<'p> {
-    /// The inlined program.
     pub program: &'p InlinedProgram,
     /// The reachable nodes, in topological order apart from loops.
     pub order: Vec<CodeNodeId>,
@@ -57,7 +56,6 @@ pub(crate) struct ProgramFlow<'p> {
     pub always_fails: Vec<bool>,
     /// For each node, whether no input is read after the node.
     pub is_end_of_input: Vec<bool>,
-    /// The predecessors of each node.
     pub predecessors: Vec<Vec<CodeNodeId>>,
     /// The DO loops, keyed by their head nodes.
     loops: FxHashMap<CodeNodeId, LoopEffects>,
@@ -74,7 +72,6 @@ struct LoopEffects {
 }
 
 impl<'p> ProgramFlow<'p> {
-    /// Analyses the control flow of a program.
     pub(crate) fn new(program: &'p InlinedProgram) -> Self {
         let order = program.topological_order();
         let mut predecessors = vec![Vec::new(); program.nodes.len()];
@@ -503,7 +500,6 @@ fn always_holds(condition: &DataExpression) -> bool {
         == Some(true)
 }
 
-/// Counts the variables in a condition.
 fn variable_count(condition: &DataExpression) -> usize {
     let mut variables = FxHashSet::default();
     condition.for_each_variable(&mut |variable| {

@@ -30,7 +30,6 @@ pub(super) enum ConnectionSource {
     /// The unit has not been opened yet.
     NeverOpened,
     Open(CodeNodeId),
-    /// The unit was closed.
     Closed,
 }
 
@@ -43,7 +42,6 @@ pub(super) struct FileNames {
 }
 
 impl FileNames {
-    /// Collects the file names of a program.
     pub(super) fn new(program: &InlinedProgram) -> Self {
         let mut names = FileNames::default();
         for (node, code_node) in program.nodes.iter().enumerate() {

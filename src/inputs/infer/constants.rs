@@ -32,7 +32,6 @@ pub(super) struct ConstantState {
     /// The variables that hold an unknown value. Each value is identified by the node and the variable of its first
     /// assignment.
     symbolic_values: Rc<FxHashMap<DataVariableId, (CodeNodeId, DataVariableId)>>,
-    /// The connections of the units.
     pub connections: Connections,
 }
 

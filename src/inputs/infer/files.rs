@@ -25,7 +25,6 @@ pub(super) struct DataFiles {
 }
 
 impl DataFiles {
-    /// Finds the input files of a program.
     pub(super) fn new(flow: &ProgramFlow<'_>, states: &[Option<ConstantState>], names: &FileNames) -> Self {
         let mut search = FileSearch {
             flow,

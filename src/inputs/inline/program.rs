@@ -31,12 +31,10 @@ const MAX_DEPTH: usize = 24;
 pub(crate) struct InlinedProgram {
     /// The source files.
     pub files: Vec<String>,
-    /// The variables.
     pub variables: Vec<DataVariable>,
     /// The control-flow graph, in which no calls remain. A failure inside a callee that reads nothing has the location
     /// of the call.
     pub nodes: Vec<CodeNode>,
-    /// The entry node.
     pub entry: CodeNodeId,
     /// The called procedures whose source is not among the analysed files.
     pub missing_procedures: Vec<String>,

@@ -63,7 +63,6 @@ impl CommonBlocks {
         CommonBlocks(blocks_by_unit)
     }
 
-    /// Returns the COMMON blocks that a program unit declares.
     pub(super) fn for_unit(&self, unit: UnitId) -> &[CommonBlock] {
         self.0.get(&unit).map_or(&[], Vec::as_slice)
     }

@@ -23,7 +23,6 @@ const MAX_DECLARED_VALUE: usize = 20_000;
 /// Lowers the expressions of one program unit, and collects its variables.
 pub(super) struct ExpressionLowerer<'t> {
     pub tree: &'t Tree,
-    /// The resolved names of the tree.
     pub resolved: &'t Resolved,
     /// The scope that identifies the program unit within its file.
     pub scope: ScopeId,
@@ -52,7 +51,6 @@ pub(super) struct ExpressionLowerer<'t> {
 }
 
 impl<'t> ExpressionLowerer<'t> {
-    /// Starts lowering a unit.
     pub(super) fn new(
         tree: &'t Tree,
         resolved: &'t Resolved,
@@ -127,7 +125,6 @@ impl<'t> ExpressionLowerer<'t> {
         }
     }
 
-    /// Returns the module that declares a symbol.
     fn declaring_module(&self, symbol: &Symbol) -> Option<String> {
         let camfort_semantics::names::ScopeKind::Unit(unit) = self.resolved.scope_kind(symbol.scope) else {
             return None;
@@ -244,7 +241,6 @@ impl<'t> ExpressionLowerer<'t> {
         }
     }
 
-    /// Lowers an expression of a statement.
     pub(super) fn expression(&mut self, statement: StatementId, expression: &Syntax) -> DataExpression {
         match &expression.kind {
             ExpressionKind::Literal(literal) => self.literal(statement, literal),

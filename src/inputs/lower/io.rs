@@ -144,7 +144,6 @@ impl<'t> UnitLowerer<'t> {
         (success, end, error)
     }
 
-    /// Returns whether a unit is an internal file.
     fn is_internal_file(&self, id: StatementId, unit: &Syntax) -> bool {
         let ExpressionKind::Reference(reference) = &unit.kind else { return false };
         let type_ = self.resolved().type_of(self.tree(), id, reference);
@@ -335,7 +334,6 @@ impl<'t> UnitLowerer<'t> {
         DataExpression::Call("//".to_owned(), parts.map(|part| self.expressions.expression(id, part)).collect())
     }
 
-    /// Returns the source text of an expression.
     fn source_text(&self, expression: &Syntax) -> String {
         let text = String::from_utf8_lossy(self.tree().source.texts.bytes(expression.span)).into_owned();
         text.split('&').map(str::trim).collect::<Vec<_>>().concat()

@@ -166,17 +166,14 @@ impl<'t> UnitLowerer<'t> {
         }
     }
 
-    /// Returns the syntax tree.
     pub(super) fn tree(&self) -> &'t Tree {
         self.expressions.tree
     }
 
-    /// Returns the resolved names.
     pub(super) fn resolved(&self) -> &'t Resolved {
         self.expressions.resolved
     }
 
-    /// Returns the text of a name.
     pub(super) fn text(&self, name: Name) -> &'t str {
         self.tree().names.text(name)
     }
@@ -191,7 +188,6 @@ impl<'t> UnitLowerer<'t> {
         self.nodes.len() - 1
     }
 
-    /// Returns the line of a statement.
     pub(super) fn site(&self, id: StatementId) -> CodeLine {
         let (texts, span) = (&self.tree().source.texts, self.tree().statements[id].span);
         let file = u32::try_from(texts.index_at(span.start)).unwrap_or(0);
@@ -301,7 +297,6 @@ impl<'t> UnitLowerer<'t> {
         }
     }
 
-    /// Returns the node for a label.
     pub(super) fn label_node(&mut self, label: u32) -> CodeNodeId {
         if let Some(&node) = self.labels.get(&label) {
             return node;

@@ -184,7 +184,6 @@ impl CodeRange {
         CodeRange { path: path.to_path_buf(), start: (start.line, start.column), end: (end.line, end.column) }
     }
 
-    /// Converts the range to the location of a finding.
     pub fn location(&self) -> Location {
         let position = |(line, column)| LineColumn { line, column };
         Location { path: self.path.clone(), start: position(self.start), end: position(self.end) }

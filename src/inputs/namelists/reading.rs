@@ -46,7 +46,6 @@ pub(super) struct GroupMatch<'m> {
 }
 
 impl GroupMatch<'_> {
-    /// Reads the group.
     pub(super) fn read(&self) -> GroupReading {
         let variables = self.declaration.variables();
         let mut interpretation = GroupReading::default();

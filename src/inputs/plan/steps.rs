@@ -121,7 +121,6 @@ impl Step {
         }
     }
 
-    /// Returns the nested steps.
     pub fn nested_steps(&self) -> Vec<&[Step]> {
         match self {
             Step::Read(read) => {
@@ -144,7 +143,6 @@ impl Step {
         }
     }
 
-    /// Returns the nested steps for modification.
     pub fn nested_steps_mut(&mut self) -> Vec<&mut Vec<Step>> {
         match self {
             Step::Read(read) => {
@@ -256,7 +254,6 @@ impl Caught {
         }
     }
 
-    /// Returns the handler's steps for modification.
     pub fn steps_mut(&mut self) -> Option<&mut Vec<Step>> {
         match self {
             Caught::Fails(_) => None,

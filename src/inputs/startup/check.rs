@@ -21,9 +21,7 @@ const MAX_ALLOCATED: i64 = 1 << 16;
 /// A violated condition.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ViolatedCondition<'a> {
-    /// The condition that is violated.
     pub condition: &'a StartupCondition,
-    /// The group that violates the condition.
     pub group: &'a SuppliedGroup,
     /// The value that violates the condition, or `None` if a default value violates it.
     pub value: Option<&'a SuppliedValue>,
@@ -131,7 +129,6 @@ impl<'a> FileEvaluation<'a> {
         }
     }
 
-    /// Evaluates a conjunction.
     fn evaluate_conjunction(&mut self, conditions: &[SymbolicValue]) -> Option<bool> {
         let mut result = Some(true);
         for &condition in conditions {

@@ -56,7 +56,6 @@ pub(super) struct ProgramConditions {
 /// An execution of a namelist READ.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct ExecutedRead {
-    /// The name of the group.
     pub group: String,
     /// An identifier of the file. Two executions have the same identifier only if they certainly read the same file.
     pub file: u32,
@@ -75,7 +74,6 @@ pub(super) struct InputVariable {
     pub read: u32,
     /// The variable's name, including components, such as `grid%nx`.
     pub name: String,
-    /// Whether the variable is an array.
     pub is_array: bool,
     /// The bounds with which an allocatable array is allocated at the READ, if they can be known.
     pub allocation: Option<SymbolicValue>,
@@ -103,7 +101,6 @@ pub(super) struct StartupCondition {
     pub location: String,
     /// The message that the program prints.
     pub message: String,
-    /// The kind of failure.
     pub consequence: Consequence,
     /// The tests that `text` describes, innermost first. The program fails only if all are true.
     pub tests: Vec<SymbolicValue>,

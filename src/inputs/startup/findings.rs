@@ -16,7 +16,6 @@ use crate::rules;
 /// The result of checking a namelist file against the conditions that the programs place on its values.
 #[derive(Debug)]
 pub(crate) struct ConditionFindings {
-    /// The findings.
     pub findings: Vec<Finding>,
     /// The position of each reported value, paired with the `file:line` of each statement that fails because of the
     /// value.

@@ -28,7 +28,6 @@ pub(super) struct EvidenceBalance {
 }
 
 impl EvidenceBalance {
-    /// Adds another balance.
     pub(super) fn add(&mut self, other: EvidenceBalance) {
         self.links = self.links.saturating_add(other.links);
         self.opposition = self.opposition.saturating_add(other.opposition);
@@ -84,7 +83,6 @@ impl NodeGroups {
         groups
     }
 
-    /// Returns the group of a node.
     pub(super) fn group(&self, mut node: usize) -> usize {
         while self.parents[node] != node {
             node = self.parents[node];

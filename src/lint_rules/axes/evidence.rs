@@ -132,7 +132,6 @@ pub(super) struct DimensionEvidence {
     pub subscripts: Vec<DimensionUse>,
 }
 
-/// A dummy argument.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub(super) struct DummyEvidence {
     pub name: String,
@@ -142,7 +141,6 @@ pub(super) struct DummyEvidence {
     pub variables: Vec<Vec<usize>>,
 }
 
-/// A program unit.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub(super) struct UnitEvidence {
     pub key: String,
@@ -178,7 +176,6 @@ pub struct FileAxes {
     pub(super) lengths: Vec<LengthFact>,
 }
 
-/// Collects the evidence of a file.
 pub(super) fn collect(view: &FileView<'_>) -> FileAxes {
     let (tree, sites) = (view.tree(), read_sites(view));
     let dimensions = dimension_evidence(&sites);

@@ -74,7 +74,6 @@ impl<'a> AxisFile<'a> {
         self.model.axis_of(&self.sets[set])
     }
 
-    /// Returns the axis of a variable of the file.
     pub(super) fn axis_of_variable(&self, variable: usize) -> Option<usize> {
         self.model.axis_of(self.variables[variable].as_slice())
     }
@@ -90,7 +89,6 @@ impl<'a> AxisFile<'a> {
         self.sites.sets[set].iter().any(|&variable| self.sites.variables[variable].is_undeclared)
     }
 
-    /// Returns the axis of a dimension of an array.
     pub(super) fn dimension(&self, array: usize, dimension: usize) -> Option<&DimensionAxis> {
         self.dimensions[array].get(dimension)?.as_ref()
     }
@@ -123,7 +121,6 @@ impl<'a> AxisFile<'a> {
         self.tree().excerpt(id, span)
     }
 
-    /// Returns the location of a span.
     pub(super) fn location(&self, span: Span) -> Location {
         Location::from_span(&self.tree().source.texts, span)
     }

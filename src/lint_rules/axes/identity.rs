@@ -43,7 +43,6 @@ pub(super) struct Identities<'t> {
 }
 
 impl<'t> Identities<'t> {
-    /// Creates an empty table.
     pub(super) fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
         let (by_symbol, by_component) = Default::default();
         Identities { tree, resolved, entities: Vec::new(), by_symbol, by_component }

@@ -60,7 +60,6 @@ pub(super) struct IndexReader<'t> {
 }
 
 impl<'t> IndexReader<'t> {
-    /// Creates a reader with empty tables.
     pub(super) fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
         IndexReader {
             tree,
@@ -167,7 +166,6 @@ impl<'t> IndexReader<'t> {
         self.resolved.integer_constant(self.tree, self.statement, argument.expression()?)
     }
 
-    /// Returns the index of a set of variables.
     pub(super) fn intern_set(&mut self, mut variables: SmallVec<[usize; 8]>) -> usize {
         if variables.is_empty() {
             return NO_VARIABLES;

@@ -62,7 +62,6 @@ pub struct Axes {
 }
 
 impl Axes {
-    /// Creates the family, given the axes that the user has stated.
     pub fn new(stated_axes: StatedAxes) -> Self {
         Axes { stated_axes, model: Arc::default() }
     }

@@ -35,7 +35,6 @@ pub(super) struct RangeChecker<'c, 'f> {
 }
 
 impl<'c, 'f> RangeChecker<'c, 'f> {
-    /// Creates a checker.
     pub(super) fn new(file: &'f AxisFile<'f>, uses: &'c IndexUses<'f>) -> Self {
         RangeChecker { file, uses, fillers: OnceCell::new() }
     }

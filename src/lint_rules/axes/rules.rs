@@ -77,7 +77,6 @@ end subroutine
     };
 }
 
-/// The rule X001, `mixed-axis-range`.
 pub(super) static MIXED_AXIS_RANGE: Rule = Rule {
     code: "X001",
     name: "mixed-axis-range",
@@ -96,7 +95,6 @@ skips elements or accesses memory outside the array.",
     ..AXIS_RULE
 };
 
-/// The rule X002, `wrong-axis-subscript`.
 pub(super) static WRONG_AXIS_SUBSCRIPT: Rule = Rule {
     code: "X002",
     name: "wrong-axis-subscript",
@@ -116,7 +114,6 @@ bounds checking does not detect the mistake.",
     ..AXIS_RULE
 };
 
-/// The rule X003, `wrong-axis-argument`.
 pub(super) static WRONG_AXIS_ARGUMENT: Rule = Rule {
     code: "X003",
     name: "wrong-axis-argument",
@@ -159,7 +156,6 @@ end module
     };
 }
 
-/// The rule X004, `mixed-lengths`.
 pub(super) static MIXED_LENGTHS: Rule = Rule {
     code: "X004",
     name: "mixed-lengths",

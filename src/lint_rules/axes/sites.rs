@@ -123,7 +123,6 @@ pub(super) enum IndexOrigin {
     Range(usize),
     /// A constant minus a loop variable, as in `1 - j`.
     Reflected,
-    /// Any other form.
     Other,
 }
 

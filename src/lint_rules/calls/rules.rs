@@ -28,7 +28,6 @@ macro_rules! example {
     };
 }
 
-/// The rule C001, `argument-count`.
 pub(super) static ARGUMENT_COUNT: Rule = Rule {
     code: "C001",
     name: "argument-count",
@@ -42,7 +41,6 @@ program has. The finding is a note if the arguments at the end are surplus or un
     ..CALL_RULE
 };
 
-/// The rule C002, `argument-type`.
 pub(super) static ARGUMENT_TYPE: Rule = Rule {
     code: "C002",
     name: "argument-type",
@@ -57,7 +55,6 @@ kind that `-r8` or `-i8` would correct, except for REAL in a project that states
     ..CALL_RULE
 };
 
-/// The rule C004, `aliased-arguments`.
 pub(super) static ALIASED_ARGUMENTS: Rule = Rule {
     code: "C004",
     name: "aliased-arguments",
@@ -71,7 +68,6 @@ the procedure reads an element of the input after writing that element of the re
     ..CALL_RULE
 };
 
-/// The rule C005, `absent-optional`.
 pub(super) static ABSENT_OPTIONAL: Rule = Rule {
     code: "C005",
     name: "absent-optional",

@@ -89,7 +89,6 @@ impl Signature {
             .collect()
     }
 
-    /// Returns the position of a dummy argument.
     pub(super) fn dummy_position(&self, name: &str) -> Option<usize> {
         self.dummies.iter().position(|dummy| dummy.name == name)
     }

@@ -47,7 +47,6 @@ impl<'t> FileTypes<'t> {
         Some(type_)
     }
 
-    /// Returns the type of an expression in a statement.
     pub(super) fn expression_type(&self, statement: StatementId, value: &Expression) -> Option<ExpressionType> {
         let context = ExpressionContext { tree: self.tree, resolved: self.resolved, statement };
         context.type_assuming(value, &|reference| {

@@ -67,7 +67,6 @@ pub struct SubscriptSite<'t> {
 }
 
 impl SubscriptSite<'_> {
-    /// Returns the subscripted array.
     pub fn key(&self) -> ArrayKey {
         ArrayKey::new(self.symbol, &self.array.parts[..=self.part])
     }

@@ -43,7 +43,6 @@ impl<'t> FileContext<'t> {
         }
     }
 
-    /// Returns the syntax tree.
     pub fn tree(&self) -> &'t Tree {
         self.view.tree()
     }
@@ -74,7 +73,6 @@ impl<'t> FileContext<'t> {
 /// One procedure of a file.
 #[derive(Clone, Copy)]
 pub struct ProcedureContext<'f, 't> {
-    /// The file that contains the procedure.
     pub file: &'f FileContext<'t>,
     /// The procedure's unit in the syntax tree.
     pub id: UnitId,

@@ -40,7 +40,6 @@ pub(super) struct LoopFile<'t> {
 }
 
 impl<'t> LoopFile<'t> {
-    /// Collects the facts about a file.
     pub(super) fn new(file: &'t FileContext<'_>) -> Self {
         let (tree, resolved) = (file.tree(), file.names());
         let FileAccesses { procedures, hidden, .. } = file.accesses();
@@ -90,7 +89,6 @@ impl<'t> LoopFile<'t> {
         reference.arguments().filter(|_| is_extremum).filter_map(Argument::expression).collect()
     }
 
-    /// Returns the location of a span.
     pub(super) fn location(&self, span: Span) -> Location {
         Location::from_span(&self.tree.source.texts, span)
     }

@@ -30,7 +30,6 @@ const MAX_TWIN_DISTANCE: usize = 16;
 pub(super) struct RangeCounts(FxHashMap<(Option<ExpressionForm>, Option<ExpressionForm>), usize>);
 
 impl RangeCounts {
-    /// Counts the ranges of a file.
     pub(super) fn new(file: &LoopFile<'_>) -> Self {
         let loops = file.tree.statements.iter().filter_map(|statement| {
             let StatementKind::Do { control: DoControl::Counted { lower, upper, step, .. }, .. } = &statement.kind

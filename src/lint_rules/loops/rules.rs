@@ -15,7 +15,6 @@ pub const RULES: &[&Rule] = &[
 
 const LOOP_RULE: Rule = Rule { level: Level::Warning, harm: Harm::Statement, commands: &["lint"], ..Rule::DEFAULT };
 
-/// The rule L001, `stale-loop-variable`.
 pub(super) static STALE_LOOP_VARIABLE: Rule = Rule {
     code: "L001",
     name: "stale-loop-variable",
@@ -61,7 +60,6 @@ end subroutine
     ..LOOP_RULE
 };
 
-/// The rule L002, `loop-repeats-assignment`.
 pub(super) static LOOP_REPEATS_ASSIGNMENT: Rule = Rule {
     code: "L002",
     name: "loop-repeats-assignment",
@@ -101,7 +99,6 @@ end subroutine
     ..LOOP_RULE
 };
 
-/// The rule L003, `whole-array-in-loop`.
 pub(super) static WHOLE_ARRAY_IN_LOOP: Rule = Rule {
     code: "L003",
     name: "whole-array-in-loop",
@@ -141,7 +138,6 @@ end subroutine
     ..LOOP_RULE
 };
 
-/// The rule L004, `suspicious-loop-range`.
 pub(super) static SUSPICIOUS_LOOP_RANGE: Rule = Rule {
     code: "L004",
     name: "suspicious-loop-range",
@@ -182,7 +178,6 @@ end subroutine
     ..LOOP_RULE
 };
 
-/// The rule L005, `duplicate-operand`.
 pub(super) static DUPLICATE_OPERAND: Rule = Rule {
     code: "L005",
     name: "duplicate-operand",
@@ -223,7 +218,6 @@ end subroutine
     ..LOOP_RULE
 };
 
-/// The rule L006, `overwritten-value`.
 pub(super) static OVERWRITTEN_VALUE: Rule = Rule {
     code: "L006",
     name: "overwritten-value",
@@ -257,7 +251,6 @@ end subroutine
     ..LOOP_RULE
 };
 
-/// The rule L007, `swapped-arguments`.
 pub(crate) static SWAPPED_ARGUMENTS: Rule = Rule {
     code: "L007",
     name: "swapped-arguments",

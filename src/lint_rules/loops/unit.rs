@@ -71,12 +71,10 @@ impl<'f, 't> LoopUnit<'f, 't> {
         }
     }
 
-    /// Returns the statement at a position.
     pub(super) fn statement(&self, position: FlowPosition) -> &'t Statement {
         &self.file.tree.statements[self.flow.statements[position]]
     }
 
-    /// Returns the positions of all statements.
     pub(super) fn all_positions(&self) -> RangeInclusive<FlowPosition> {
         FlowPosition::new(0)..=FlowPosition::new(self.flow.statements.len().saturating_sub(1))
     }
@@ -164,7 +162,6 @@ impl<'f, 't> LoopUnit<'f, 't> {
     }
 }
 
-/// Returns the span of a reference.
 pub(super) fn reference_span(reference: &Reference) -> Span {
     let start = reference.parts.first().map_or(0, |first| first.name.span.start);
     let end = |last: &Part| last.all_lists().last().map_or(last.name.span, |list| list.span).end;

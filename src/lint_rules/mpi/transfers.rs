@@ -32,7 +32,6 @@ const SIGNATURES: &[(&str, &str)] = &[
 /// A predefined datatype: its name, its type, and the bytes in one number, or in one part of a complex number.
 pub(super) type Datatype = (&'static str, TypeCategory, i64);
 
-/// Returns the predefined datatype that a key stands for.
 fn predefined_datatype(name: Key) -> Option<Datatype> {
     let &(text, base, bytes) = MPI_DATATYPES.iter().find(|(text, ..)| key(text) == name)?;
     Some((text, SymbolType::plain(base).intrinsic()?.category, bytes))

@@ -35,7 +35,6 @@ pub(super) struct CertainAccess<'f> {
 }
 
 impl CertainAccess<'_> {
-    /// Tests whether this is a write.
     pub(super) fn is_write(&self) -> bool {
         self.data.kind == AccessKind::Write
     }
@@ -217,13 +216,11 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
         }
     }
 
-    /// Returns the accesses of the given statements.
     pub(super) fn accesses_in(&self, statements: &Range<StatementId>) -> &[CertainAccess<'f>] {
         let before = |end: StatementId| self.accesses.partition_point(|access| access.data.statement < end);
         &self.accesses[before(statements.start)..before(statements.end.max(statements.start))]
     }
 
-    /// Returns the calls in the given statements.
     pub(super) fn calls_in(&self, statements: &Range<StatementId>) -> &[RegionCall<'t>] {
         let before = |end: StatementId| self.calls.partition_point(|call| call.statement < end);
         &self.calls[before(statements.start)..before(statements.end.max(statements.start))]

@@ -110,12 +110,10 @@ impl<'t> ParallelFile<'t> {
         source_text.get(..name.len()).filter(|start| start.eq_ignore_ascii_case(&name)).map_or(name, str::to_owned)
     }
 
-    /// Returns the source text under a span.
     pub(super) fn text(&self, span: Span) -> String {
         String::from_utf8_lossy(self.tree.source.texts.bytes(span)).into_owned()
     }
 
-    /// Returns the location of a span.
     pub(super) fn location(&self, span: Span) -> Location {
         Location::from_span(&self.tree.source.texts, span)
     }

@@ -81,7 +81,6 @@ pub(super) fn findings(effects: &NestEffects<'_, '_, '_>, temporaries: &mut Devi
 /// The treatment of a temporary variable that no clause names.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum ImplicitSharing {
-    /// The variable is shared.
     Shared,
     /// Compilers give each iteration its own copy of a scalar, as in OpenACC and SIMD loops.
     PrivateScalars,

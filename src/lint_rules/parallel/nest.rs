@@ -233,7 +233,6 @@ impl<'f, 't> ConstructNest<'f, 't> {
         (before(statements.start)..before(statements.end)).map(AccessLoopId::new)
     }
 
-    /// Returns the accesses of the given statements.
     pub(super) fn accesses_in(&self, statements: &Range<StatementId>) -> &'f [DataAccess] {
         if statements.is_empty() { &[] } else { self.unit.accesses_in(statements.start..=statements.end - 1) }
     }

@@ -33,7 +33,6 @@ pub(super) struct ClauseChange<'a, 'n, 'f, 't> {
 }
 
 impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
-    /// Prepares to examine the advice.
     pub(super) fn new(effects: &'a NestEffects<'n, 'f, 't>, advice: &'a ClauseAdvice) -> Self {
         let nest = effects.nest;
         let (construct, variable) =

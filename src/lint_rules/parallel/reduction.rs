@@ -77,7 +77,6 @@ fn assigned_value<'t>(file: &ParallelFile<'t>, id: StatementId) -> Option<&'t Ex
     }
 }
 
-/// Returns the reduction identifier for an operator.
 fn reduction_identifier(operator: &BinaryOperator) -> Option<&'static str> {
     match operator {
         BinaryOperator::Add | BinaryOperator::Subtract => Some("+"),

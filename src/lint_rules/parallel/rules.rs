@@ -15,7 +15,6 @@ pub const RULES: &[&Rule] = &[
 
 const PARALLEL_RULE: Rule = Rule { harm: Harm::Variable, commands: &["lint"], ..Rule::DEFAULT };
 
-/// The rule P001, `shared-write`.
 pub(super) static SHARED_WRITE: Rule = Rule {
     code: "P001",
     name: "shared-write",
@@ -57,7 +56,6 @@ end subroutine
     ..PARALLEL_RULE
 };
 
-/// The rule P002, `loop-carried-dependence`.
 pub(super) static LOOP_CARRIED_DEPENDENCE: Rule = Rule {
     code: "P002",
     name: "loop-carried-dependence",
@@ -95,7 +93,6 @@ end subroutine
     ..PARALLEL_RULE
 };
 
-/// The rule P003, `private-not-initialised`.
 pub(super) static PRIVATE_NOT_INITIALISED: Rule = Rule {
     code: "P003",
     name: "private-not-initialised",
@@ -136,7 +133,6 @@ end subroutine
     ..PARALLEL_RULE
 };
 
-/// The rule P004, `private-value-lost`.
 pub(super) static PRIVATE_VALUE_LOST: Rule = Rule {
     code: "P004",
     name: "private-value-lost",
@@ -179,7 +175,6 @@ end subroutine
     ..PARALLEL_RULE
 };
 
-/// The rule P005, `missing-barrier`.
 pub(super) static MISSING_BARRIER: Rule = Rule {
     code: "P005",
     name: "missing-barrier",
@@ -233,7 +228,6 @@ end subroutine
     ..PARALLEL_RULE
 };
 
-/// The rule P006, `data-clause-too-small`.
 pub(super) static DATA_CLAUSE_TOO_SMALL: Rule = Rule {
     code: "P006",
     name: "data-clause-too-small",
@@ -272,7 +266,6 @@ end subroutine
     ..PARALLEL_RULE
 };
 
-/// The rule P007, `malformed-directive`.
 pub(super) static MALFORMED_DIRECTIVE: Rule = Rule {
     code: "P007",
     name: "malformed-directive",

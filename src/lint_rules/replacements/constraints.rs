@@ -18,7 +18,6 @@ pub(super) struct ResolvedStatement<'v> {
 }
 
 impl<'v> ResolvedStatement<'v> {
-    /// Selects a statement of a file.
     pub(super) fn new(view: &'v FileView<'_>, id: StatementId) -> Self {
         ResolvedStatement { tree: view.tree(), resolved: view.names(), id }
     }

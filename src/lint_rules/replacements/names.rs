@@ -22,7 +22,6 @@ pub(super) struct NameUses<'v> {
 }
 
 impl<'v> NameUses<'v> {
-    /// Collects the uses in a file.
     pub(super) fn new(view: &'v FileView<'v>) -> Self {
         let tree = view.tree();
         let mut statements: FxHashMap<_, Vec<StatementId>> = FxHashMap::default();

@@ -162,7 +162,6 @@ pub(super) enum Clue {
     ExpectedReadNext,
 }
 
-/// The number of clues.
 pub(super) const CLUE_COUNT: usize = Clue::ExpectedReadNext as usize + 1;
 
 /// The count of each clue, up to 255.

@@ -8,7 +8,6 @@ pub const RULES: &[&Rule] = &[&TWIN_OFFSET_DIFFERS, &TWIN_NAME_NOT_RENAMED, &TWI
 const TWIN_RULE: Rule =
     Rule { level: Level::Warning, harm: Harm::Value, commands: &["lint", "infer"], ..Rule::DEFAULT };
 
-/// The rule T001, `twin-offset-differs`.
 pub(super) static TWIN_OFFSET_DIFFERS: Rule = Rule {
     code: "T001",
     name: "twin-offset-differs",
@@ -52,7 +51,6 @@ end subroutine
     ..TWIN_RULE
 };
 
-/// The rule T002, `twin-name-not-renamed`.
 pub(super) static TWIN_NAME_NOT_RENAMED: Rule = Rule {
     code: "T002",
     name: "twin-name-not-renamed",
@@ -88,7 +86,6 @@ end subroutine
     ..TWIN_RULE
 };
 
-/// The rule T003, `twin-range-differs`.
 pub(super) static TWIN_RANGE_DIFFERS: Rule = Rule {
     code: "T003",
     name: "twin-range-differs",
@@ -128,7 +125,6 @@ end subroutine
     ..TWIN_RULE
 };
 
-/// The rule T004, `odd-one-out`.
 pub(super) static ODD_ONE_OUT: Rule = Rule {
     code: "T004",
     name: "odd-one-out",

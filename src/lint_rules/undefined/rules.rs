@@ -7,7 +7,6 @@ pub const RULES: &[&Rule] = &[&NEVER_DEFINED, &ELEMENTS_NOT_DEFINED, &CONDITIONA
 
 const UNDEFINED_RULE: Rule = Rule { level: Level::Error, harm: Harm::Variable, commands: &["lint"], ..Rule::DEFAULT };
 
-/// The rule U001, `never-defined`.
 pub(super) static NEVER_DEFINED: Rule = Rule {
     code: "U001",
     name: "never-defined",
@@ -51,7 +50,6 @@ end subroutine
     ..UNDEFINED_RULE
 };
 
-/// The rule U002, `elements-not-defined`.
 pub(super) static ELEMENTS_NOT_DEFINED: Rule = Rule {
     code: "U002",
     name: "elements-not-defined",
@@ -99,7 +97,6 @@ end subroutine
     ..UNDEFINED_RULE
 };
 
-/// The rule U003, `conditionally-defined`.
 pub(super) static CONDITIONALLY_DEFINED: Rule = Rule {
     code: "U003",
     name: "conditionally-defined",
@@ -137,7 +134,6 @@ end subroutine
     ..UNDEFINED_RULE
 };
 
-/// The rule U004, `not-allocated`.
 pub(super) static NOT_ALLOCATED: Rule = Rule {
     code: "U004",
     name: "not-allocated",

@@ -164,7 +164,6 @@ impl<'a> TrackedVariable<'a> {
         self.key.components.iter().fold(first, |path, &name| path + "%" + self.tree.names.text(name))
     }
 
-    /// Returns the location of a span.
     pub(super) fn location(&self, span: Span) -> Location {
         Location::from_span(&self.tree.source.texts, span)
     }

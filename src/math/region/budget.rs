@@ -16,7 +16,6 @@ pub struct Budget {
 }
 
 impl Budget {
-    /// Creates a budget with this number of steps.
     pub fn new(steps: u64) -> Self {
         Budget { steps, remaining: steps }
     }

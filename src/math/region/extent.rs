@@ -7,10 +7,8 @@ pub trait Extent: Clone + Ord {
     /// Returns the intersection of the two sets, or `None` if it is empty.
     fn intersection(&self, other: &Self) -> Option<Self>;
 
-    /// Returns whether this set is a subset of `other`.
     fn is_subset(&self, other: &Self) -> bool;
 
-    /// Returns whether the set contains `value`.
     fn contains_value(&self, value: i64) -> bool;
 }
 

@@ -9,7 +9,6 @@ pub struct IntegerSet {
 }
 
 impl IntegerSet {
-    /// Returns the set that contains only `value`.
     pub fn single(value: i64) -> Self {
         IntegerSet { ranges: vec![(value, value)] }
     }
@@ -39,7 +38,6 @@ impl IntegerSet {
         &self.ranges
     }
 
-    /// Whether the integer is in the set.
     pub fn contains(&self, value: i64) -> bool {
         let position = self.ranges.partition_point(|&(_, last)| last < value);
         self.ranges.get(position).is_some_and(|&(first, _)| first <= value)
@@ -56,7 +54,6 @@ impl IntegerSet {
         IntegerSet { ranges: vec![(i64::MIN, i64::MAX)] }.difference(self)
     }
 
-    /// Returns all elements of either set.
     pub fn union(&self, other: &Self) -> Self {
         let ranges = self.ranges.iter().chain(&other.ranges).copied();
         IntegerSet::from_ranges(ranges).unwrap_or_else(|| self.clone())

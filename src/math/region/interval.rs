@@ -138,7 +138,6 @@ impl Interval {
         self.upper
     }
 
-    /// Whether 0 belongs to the interval.
     pub fn contains_zero(&self) -> bool {
         self.contains_zero
     }
@@ -181,7 +180,6 @@ impl Interval {
         0i64.clamp(self.lower, self.upper)
     }
 
-    /// Returns the number of elements in the interval.
     pub fn size(&self) -> u64 {
         let is_hole = self.lower <= 0 && 0 <= self.upper && !self.contains_zero;
         self.lower.abs_diff(self.upper).saturating_add(u64::from(!is_hole))

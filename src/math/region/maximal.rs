@@ -17,7 +17,6 @@ pub(super) trait Sections {
     /// representations.
     type Set: Clone + Eq + Hash;
 
-    /// Whether a set is empty.
     fn is_empty(&self, set: &Self::Set) -> bool;
 
     /// Returns the candidates for the first component of a maximal product inside `set`. The list may include

@@ -24,7 +24,6 @@ impl<T: Extent> Component<T> {
         }
     }
 
-    /// Returns whether this component is a subset of `other`.
     pub fn is_subset(&self, other: &Self) -> bool {
         match (self, other) {
             (_, Component::Unconstrained) => true,
@@ -33,7 +32,6 @@ impl<T: Extent> Component<T> {
         }
     }
 
-    /// Returns whether the set contains `value`.
     pub fn contains(&self, value: i64) -> bool {
         match self {
             Component::Unconstrained => true,
@@ -51,7 +49,6 @@ impl<T> Component<T> {
         }
     }
 
-    /// Whether the dimension is unconstrained.
     pub fn is_unconstrained(&self) -> bool {
         matches!(self, Component::Unconstrained)
     }
@@ -74,7 +71,6 @@ pub type IntervalScheme = Scheme<Interval>;
 pub type SubscriptScheme = Scheme<i64>;
 
 impl<T: Extent> Scheme<T> {
-    /// Returns the product of these components.
     pub fn new(components: Vec<Component<T>>) -> Self {
         Scheme { components }
     }

@@ -130,7 +130,6 @@ impl Staircase {
         &self.corners
     }
 
-    /// Whether the set is empty.
     pub(super) fn is_empty(&self) -> bool {
         self.corners.is_empty()
     }

@@ -24,7 +24,6 @@ impl<T: Extent> UnionNormalForm<T> {
         UnionNormalForm { rank, schemes }
     }
 
-    /// Returns the empty set.
     pub fn empty(rank: usize) -> Self {
         UnionNormalForm { rank, schemes: Vec::new() }
     }
@@ -39,22 +38,18 @@ impl<T: Extent> UnionNormalForm<T> {
         self.rank
     }
 
-    /// Returns the schemes of the union.
     pub fn schemes(&self) -> &[Scheme<T>] {
         &self.schemes
     }
 
-    /// Whether the union has no scheme, and so no element.
     pub fn is_empty(&self) -> bool {
         self.schemes.is_empty()
     }
 
-    /// Returns whether the union contains a vector.
     pub fn contains(&self, point: &[i64]) -> bool {
         self.schemes.iter().any(|scheme| scheme.contains(point))
     }
 
-    /// Returns the union of this set and `other`.
     pub fn union(&self, other: &Self) -> Self {
         UnionNormalForm::new(self.rank, self.schemes.iter().chain(&other.schemes).cloned())
     }
@@ -125,7 +120,6 @@ impl UnionNormalForm<IntegerSet> {
         Ok(uncovered_part)
     }
 
-    /// Returns whether both unions denote the same set.
     pub fn is_same_set(&self, other: &Self, budget: &mut Budget) -> Result<bool, BudgetExhausted> {
         Ok(self.find_uncovered(other, budget)?.is_none() && other.find_uncovered(self, budget)?.is_none())
     }

@@ -39,12 +39,10 @@ pub fn gcd(mut left: u64, mut right: u64) -> u64 {
 }
 
 impl<A, const N: usize> Affine<A, N> {
-    /// Creates a sum that consists only of a constant.
     pub fn constant(value: i64) -> Self {
         Affine { terms: SmallVec::new(), constant: value }
     }
 
-    /// Returns the sum that consists of one atom.
     pub fn atom(atom: A) -> Self {
         Affine { terms: smallvec![(atom, 1)], constant: 0 }
     }

@@ -16,9 +16,7 @@ use super::term::{SymbolicVariable, Term, any_variable, difference, evaluate_ter
 /// conditions that are written alike are identical. Deciding equivalence needs a solver.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum Condition {
-    /// Always true.
     True,
-    /// Always false.
     False,
     /// A comparison of a term with 0.
     Compare(Relation, Shared<Term, Condition>),
@@ -74,7 +72,6 @@ impl Condition {
         within_magnitude_limit(difference(left, right)?).map(|term| Condition::compare(Relation::Zero, term))
     }
 
-    /// Returns the negation.
     #[must_use]
     pub fn not(&self) -> Condition {
         match self {
@@ -115,7 +112,6 @@ impl Condition {
         }
     }
 
-    /// Builds a conjunction.
     pub fn all(parts: impl IntoIterator<Item = Condition>) -> Condition {
         let mut flat = match flatten_parts(true, parts) {
             ControlFlow::Continue(flat) => flat,
@@ -131,7 +127,6 @@ impl Condition {
         }
     }
 
-    /// Builds a disjunction.
     pub fn any(parts: impl IntoIterator<Item = Condition>) -> Condition {
         let mut flat = match flatten_parts(false, parts) {
             ControlFlow::Continue(flat) => flat,
@@ -155,7 +150,6 @@ impl Condition {
         }
     }
 
-    /// Builds an implication.
     pub fn implies(premise: &Condition, conclusion: Condition) -> Condition {
         Condition::any([premise.not(), conclusion])
     }
@@ -219,7 +213,6 @@ impl Condition {
         self.for_each_variable(|variable| variables.push(variable));
     }
 
-    /// Returns whether a variable occurs in the condition.
     pub fn mentions(&self, variable: SymbolicVariable) -> bool {
         self.variable_mask() & variable_bit(variable) != 0
             && match self {
@@ -245,7 +238,6 @@ impl Condition {
         });
     }
 
-    /// Returns whether any variable of the condition passes a test.
     pub fn any_variable(&self, test: &mut impl FnMut(SymbolicVariable) -> bool) -> bool {
         match self {
             Condition::True | Condition::False => false,

@@ -24,7 +24,6 @@ pub enum Atom {
 /// An operation on terms whose result is neither constant nor linear.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct Application {
-    /// The kind of operation.
     pub operation: Operation,
     /// The operands. They are sorted if the operation is commutative.
     pub operands: Vec<Term>,
@@ -59,22 +58,18 @@ const MAX_ATOMS: usize = 8;
 /// `k = k/2 + mod(k, 2)` doubles the size of a term at no cost, but every traversal visits each occurrence.
 const MAX_OPERANDS_SIZE: usize = 256;
 
-/// Returns an integer constant as a term.
 pub fn constant(value: i64) -> Term {
     Affine::constant(value)
 }
 
-/// Returns a symbolic variable as a term.
 pub fn variable_term(variable: SymbolicVariable) -> Term {
     Affine::atom(Atom::SymbolicVariable(variable))
 }
 
-/// Returns the sum of two terms.
 pub fn sum(left: &Term, right: &Term) -> Option<Term> {
     left.clone().checked_add_multiple(right, 1)
 }
 
-/// Returns the difference of two terms.
 pub fn difference(left: &Term, right: &Term) -> Option<Term> {
     left.clone().checked_add_multiple(right, -1)
 }
@@ -216,7 +211,6 @@ fn flattened_operands(operation: Operation, term: &Term) -> &[Term] {
     std::slice::from_ref(term)
 }
 
-/// Returns the absolute value of a term.
 pub fn absolute(operand: Term) -> Option<Term> {
     match operand.as_constant() {
         Some(value) => value.checked_abs().map(constant),
@@ -268,7 +262,6 @@ pub fn collect_variables(term: &Term, variables: &mut Vec<SymbolicVariable>) {
     });
 }
 
-/// Returns whether any variable of a term passes a test.
 pub fn any_variable(term: &Term, test: &mut impl FnMut(SymbolicVariable) -> bool) -> bool {
     term.atoms().any(|atom| match atom {
         Atom::SymbolicVariable(variable) => test(*variable),

@@ -51,7 +51,6 @@ impl<'p, 'c> Collector<'p, 'c> {
         Collector { driver: Some(driver), progress: Some(progress), ..Collector::new(project) }
     }
 
-    /// Returns the project whose files are visited.
     pub fn project(&self) -> &'p Project {
         self.project
     }

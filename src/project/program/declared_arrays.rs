@@ -17,7 +17,6 @@ pub struct DeclaredArrays<'t> {
 }
 
 impl<'t> DeclaredArrays<'t> {
-    /// Collects the declarations of a file.
     pub fn new(tree: &'t Tree, resolved: &Resolved) -> Self {
         let mut arrays = DeclaredArrays::default();
         // Several statements of a unit can continue the same block.
@@ -67,7 +66,6 @@ impl<'t> DeclaredArrays<'t> {
         self.spec(symbol).is_some_and(|(_, spec)| !spec.dimensions.iter().any(is_colon))
     }
 
-    /// Returns all declared arrays.
     pub fn specs(&self) -> impl Iterator<Item = (SymbolId, StatementId, &'t ArraySpec)> + '_ {
         self.specs.iter().map(|(&symbol, &(statement, spec))| (symbol, statement, spec))
     }

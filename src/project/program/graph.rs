@@ -186,7 +186,6 @@ impl CallGraph {
         names
     }
 
-    /// Returns the number of procedures.
     pub(super) fn procedure_count(&self) -> usize {
         self.nodes.len()
     }
@@ -196,7 +195,6 @@ impl CallGraph {
         &self.nodes[procedure].name
     }
 
-    /// Returns the procedures with the given name.
     pub(super) fn procedures_named(&self, name: &str) -> &[usize] {
         procedure_key(name).record();
         self.by_name.get(name).map_or(&[], Vec::as_slice)

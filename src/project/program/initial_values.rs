@@ -15,7 +15,6 @@ pub struct InitialValues<'t> {
 }
 
 impl<'t> InitialValues<'t> {
-    /// Collects the initial values of a file.
     pub fn new(tree: &'t Tree, resolved: &Resolved) -> Self {
         let mut values = InitialValues::default();
         for (id, statement) in tree.statements.iter_enumerated() {

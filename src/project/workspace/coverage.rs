@@ -41,7 +41,6 @@ enum LineCoverage {
 }
 
 impl Coverage {
-    /// Measures the coverage of one file.
     pub fn new(view: &FileView<'_>) -> Self {
         let mut coverage = Coverage {
             files: 1,

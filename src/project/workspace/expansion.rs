@@ -33,7 +33,6 @@ impl ExpansionCommand {
         (!words.is_empty()).then_some(ExpansionCommand(words))
     }
 
-    /// Returns the command as it is typed.
     fn text(&self) -> String {
         self.0.join(" ")
     }

@@ -27,9 +27,7 @@ pub struct GlobOverrides {
     /// The glob that selects the files. With a slash, it matches the path relative to the base directory. Without a
     /// slash, it matches the file name at any depth.
     pub glob: String,
-    /// The source form, if it is overridden.
     pub form: Option<FormChoice>,
-    /// The fixed-form line length, if it is overridden.
     pub fixed_line_length: Option<FixedLineLength>,
     /// Macros that are defined outside the files and expand to types.
     pub type_macros: Vec<String>,
@@ -54,7 +52,6 @@ impl Display for GlobOverrides {
 
 /// The overrides that apply to one file. The lists hold only items that are added to the defaults.
 #[derive(Debug, Default)]
-#[allow(missing_docs, reason = "the fields of SpecialFiles")]
 pub struct FileOverrides<'f> {
     pub form: Option<FormChoice>,
     pub fixed_line_length: Option<FixedLineLength>,
@@ -89,7 +86,6 @@ impl PerFileSettings {
         &self.overrides
     }
 
-    /// Returns the overrides for a file.
     pub fn overrides_for(&self, path: &Path) -> FileOverrides<'_> {
         let mut file = FileOverrides::default();
         if self.overrides.is_empty() {

@@ -63,7 +63,6 @@ impl HeaderSearch {
         })))
     }
 
-    /// Returns the directories that are searched.
     pub fn directories(&self) -> &[PathBuf] {
         self.0.as_ref().map_or(&[], |index| &index.directories)
     }

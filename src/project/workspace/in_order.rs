@@ -74,7 +74,6 @@ struct OrderState<R> {
 }
 
 impl<R> OrderState<R> {
-    /// Returns the number of items that have been started.
     fn started_count(&self) -> usize {
         self.taken_count + self.results.len()
     }

@@ -3,7 +3,6 @@
 use camfort_source::{indentation, is_name_byte};
 use memchr::memmem;
 
-/// The word that opens a module.
 pub(super) const MODULE: &[u8] = b"module";
 const SUBMODULE: &[u8] = b"submodule";
 const FUNCTION: &[u8] = b"function";
@@ -28,7 +27,6 @@ pub(super) struct QuickScan {
 }
 
 impl QuickScan {
-    /// Scans the contents of a file.
     pub(super) fn from_text(text: &[u8]) -> QuickScan {
         let mut openings = QuickScan::default();
         let text = text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(text);

@@ -43,7 +43,6 @@ pub struct SourceOptions {
     pub omits_unused_declarations: bool,
     /// The directories from which files may be included.
     pub roots: SourceRoots,
-    /// The source of file contents.
     pub files: Files,
 }
 

@@ -23,9 +23,7 @@ pub struct SourceFile {
 /// A program: its files, and how they are read.
 #[derive(Debug)]
 pub struct Program {
-    /// The program's source files.
     pub files: Vec<SourceFile>,
-    /// The options for reading the files.
     pub options: SourceOptions,
     /// The git revision from which the program is read, if any.
     pub revision: Option<Revision>,
@@ -45,7 +43,6 @@ impl Program {
         Program { files, options: options.clone(), revision: None, roots: Vec::new() }
     }
 
-    /// Returns the paths of the program's files.
     pub fn paths(&self) -> Vec<PathBuf> {
         self.files.iter().map(|file| file.path.clone()).collect()
     }
@@ -100,9 +97,7 @@ impl Program {
 /// The old and new versions of a program.
 #[derive(Debug)]
 pub struct Versions {
-    /// The old version.
     pub old: Program,
-    /// The new version.
     pub new: Program,
 }
 

@@ -171,12 +171,10 @@ impl Project {
         includers.get(&real).map_or(&[], Vec::as_slice)
     }
 
-    /// Returns the options with which the project was loaded.
     pub fn options(&self) -> &SourceOptions {
         &self.options
     }
 
-    /// Returns the paths of the project's files.
     pub fn paths(&self) -> &[PathBuf] {
         &self.paths
     }
@@ -186,7 +184,6 @@ impl Project {
         self.paths.iter().chain(&self.other_paths).map(PathBuf::as_path)
     }
 
-    /// Returns the index of the project's modules.
     pub fn index(&self) -> &ModuleIndex {
         &self.index
     }

@@ -133,7 +133,6 @@ struct ProcedureKey {
     file: PathBuf,
     /// The procedure's module, or `None` for an external procedure.
     module: Option<String>,
-    /// The procedure's name.
     name: String,
 }
 

@@ -69,12 +69,10 @@ impl<'p> FileView<'p> {
         &self.data.path
     }
 
-    /// Returns the file's contents.
     pub fn bytes(&self) -> &[u8] {
         &self.data.bytes
     }
 
-    /// Returns the configuration of the preprocessor in which the file is read.
     pub fn configuration(&self) -> &Configuration {
         &self.data.configuration
     }
@@ -102,7 +100,6 @@ impl<'p> FileView<'p> {
         self.in_configuration(Configuration { has_openmp: true, ..self.configuration().clone() })
     }
 
-    /// Returns the file's resolved names.
     pub fn names(&self) -> &Resolved {
         self.data.names.get_or_init(|| {
             let (tree, index) = (self.tree(), self.project.index_in(self.configuration()));
@@ -191,7 +188,6 @@ impl<'p> FileView<'p> {
         self.project.cache().map_or_else(compute, |cache| cache.get_or_compute(self, compute))
     }
 
-    /// Returns a hash of the file's contents.
     pub(super) fn text_digest(&self) -> u128 {
         *self.data.text_digest.get_or_init(|| digest(self.bytes()))
     }

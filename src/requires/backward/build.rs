@@ -15,7 +15,6 @@ use super::formula::{
 use super::linear::Linear;
 use super::relation::{RelationalOperator, SignedRelation};
 
-/// Builds an integer constant.
 pub fn integer(value: i64) -> Formula {
     Formula::new(Kind::Integer(value))
 }
@@ -25,7 +24,6 @@ pub fn real(value: f64, kind: u8) -> Formula {
     Formula::new(Kind::Real(Real::new(value, kind)))
 }
 
-/// Builds `.true.` or `.false.`.
 pub fn logical(value: bool) -> Formula {
     Formula::new(Kind::Logical(value))
 }
@@ -35,7 +33,6 @@ pub fn text(value: &str) -> Formula {
     Formula::new(Kind::Text(Arc::from(value.trim_end_matches(' '))))
 }
 
-/// Builds a reference to the value of a variable.
 pub fn value(variable: Arc<FormulaVariable>) -> Formula {
     Formula::new(Kind::Value(variable))
 }
@@ -225,7 +222,6 @@ pub fn logical_choice(condition: &Formula, when_true: &Formula, when_false: &For
     all([any([negated, when_true.clone()]), any([condition.clone(), when_false.clone()])])
 }
 
-/// Builds the comparison of `left` with `right`.
 pub fn compare(relation: RelationalOperator, left: Formula, right: Formula) -> Formula {
     signed_comparison(SignedRelation::plain(relation), left, right)
 }

@@ -17,7 +17,6 @@ const MAX_PAIR: u64 = 1_000;
 /// The maximum number of operands of an `and` or `or` that are compared pairwise.
 const MAX_COMPARED: usize = 40;
 
-/// Returns the negation of a condition.
 pub fn not(condition: &Formula) -> Formula {
     match condition.kind() {
         Kind::Logical(value) => logical(!value),
@@ -238,12 +237,10 @@ fn comparison_implies(
     }
 }
 
-/// Builds the conjunction of `parts`.
 pub fn all(parts: impl IntoIterator<Item = Formula>) -> Formula {
     build_junction(true, parts)
 }
 
-/// Builds the disjunction of `parts`.
 pub fn any(parts: impl IntoIterator<Item = Formula>) -> Formula {
     build_junction(false, parts)
 }

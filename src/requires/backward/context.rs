@@ -65,7 +65,6 @@ impl Hypotheses {
     }
 }
 
-/// Simplifies a condition under the given facts.
 fn simplify_under(condition: &Formula, facts: &Hypotheses) -> Formula {
     if let Some(truth) = facts.decide(condition) {
         return logical(truth);

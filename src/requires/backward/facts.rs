@@ -14,7 +14,6 @@ use super::results::known_choices;
 use super::substitute::are_same_nodes;
 use super::unit::edge_conditions;
 
-/// The maximum size of a recorded fact.
 const MAX_FACT_SIZE: u32 = 5;
 /// The maximum number of facts that are recorded for one block.
 const MAX_FACTS: usize = 12;

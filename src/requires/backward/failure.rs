@@ -15,7 +15,6 @@ pub(super) struct Failure {
     pub is_in_action: bool,
     /// The condition that avoids the failure, in terms of the values at the statement.
     pub condition: Formula,
-    /// The location of the failure.
     pub location: SourceLocation,
     /// The message that the program prints when it fails.
     pub message: Option<String>,
@@ -47,7 +46,6 @@ impl Failure {
 /// A statement that may end the program without a failure.
 #[derive(Clone, Debug)]
 pub(super) struct NormalEnd {
-    /// The position of the statement.
     pub position: FlowPosition,
     /// Whether the program ends in the action of a one-line IF rather than in the IF's condition.
     pub is_in_action: bool,
@@ -72,7 +70,6 @@ pub(super) struct Failures {
 }
 
 impl Failures {
-    /// Records a failure.
     pub(super) fn add(&mut self, failure: Failure) {
         if failure.condition.is_logical(false) {
             let is_in_action = self.certain.entry(failure.position).or_insert(failure.is_in_action);

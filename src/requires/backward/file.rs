@@ -46,7 +46,6 @@ impl StoredSummary for PreconditionSummary {
 pub struct Options {
     /// The options that define which statements count as failures.
     pub failures: FailureOptions,
-    /// The solver for conditions.
     pub solver: DecisionProcedure,
     /// The cache of solver answers, which is shared with other files.
     pub answers: Arc<SharedAnswers>,
@@ -104,7 +103,6 @@ impl<'v> FileConditions<'v> {
         }
     }
 
-    /// Returns the contract of a procedure.
     fn procedure_contract(&self, location: ProcedureLocation<'_>) -> Option<Arc<ProcedureContract>> {
         match location {
             ProcedureLocation::ThisFile(unit) => self.unit_requirements(unit).map(|outcome| outcome.contract.clone()),
@@ -114,7 +112,6 @@ impl<'v> FileConditions<'v> {
         }
     }
 
-    /// Returns the result of analysing a unit.
     pub fn unit_requirements(&self, unit: UnitId) -> Option<Arc<UnitRequirements>> {
         self.unit_requirements.borrow().get(&unit).cloned()
     }

@@ -35,7 +35,6 @@ struct FormulaNode {
     /// A 64-bit Bloom filter of the expression's *subjects*: the operands of its comparisons, and its atomic
     /// conditions.
     subject_filter: u64,
-    /// The kinds of nodes that occur in the expression.
     contents: Contents,
     /// The highest id of any quantifier in the expression.
     max_quantifier_id: u32,
@@ -46,7 +45,6 @@ struct FormulaNode {
 /// The kinds of nodes that occur in an expression.
 #[derive(Clone, Copy, Default)]
 struct Contents {
-    /// Whether an unknown value occurs.
     has_unknown: bool,
     /// Whether the expression uses the code of a character, as `iachar(c)` does.
     has_character_code: bool,
@@ -59,23 +57,17 @@ struct Contents {
 /// The forms of an expression.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum Kind {
-    /// An integer.
     Integer(i64),
-    /// A real number.
     Real(Real),
-    /// A logical constant.
     Logical(bool),
     /// A string, without trailing blanks.
     Text(Arc<str>),
-    /// The value of a variable.
     Value(Arc<FormulaVariable>),
     /// The value that an input statement assigned to a variable.
     Input(Arc<NamelistInput>),
-    /// An unknown value.
     Unknown(Arc<Unknown>),
     /// The bound variable of the enclosing quantifier that has this id.
     BoundVariable(u32),
-    /// A component of an object.
     Component(Formula, Arc<ComponentReference>),
     /// An element or section of an array.
     Element(Formula, Vec<FormulaSubscript>),
@@ -89,7 +81,6 @@ pub enum Kind {
     Negative(Formula),
     /// A reference to an intrinsic function, with the arguments in the order that the standard lists.
     Call(Arc<str>, Vec<Formula>),
-    /// A comparison.
     Compare(SignedRelation, Formula, Formula),
     /// The negation of a logical value that has no simpler form.
     Not(Formula),
@@ -111,11 +102,8 @@ pub struct QuantifiedRange {
     pub id: u32,
     /// The name of the loop variable.
     pub name: Arc<str>,
-    /// The counter's first value.
     pub first: Formula,
-    /// The counter's last value.
     pub last: Formula,
-    /// The counter's step.
     pub step: Formula,
 }
 
@@ -126,13 +114,10 @@ pub struct FormulaVariable {
     pub root: VariableRoot,
     /// The variable's name, lower case.
     pub name: Arc<str>,
-    /// The variable's type.
     pub type_: Type,
-    /// The variable's rank.
     pub rank: u8,
     /// Whether the variable is an optional dummy argument.
     pub is_optional: bool,
-    /// Whether the variable is ALLOCATABLE.
     pub is_allocatable: bool,
     /// Whether the variable is a named constant whose value is not known.
     pub is_constant: bool,
@@ -163,18 +148,15 @@ impl VariableRoot {
 pub struct ComponentReference {
     /// The component's name, lower case.
     pub name: Arc<str>,
-    /// The component's type.
     pub type_: Type,
     /// The component's own rank.
     pub rank: u8,
-    /// Whether the component is ALLOCATABLE.
     pub is_allocatable: bool,
 }
 
 /// A position in a source file.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub struct SourceLocation {
-    /// The file.
     pub file: Arc<std::path::Path>,
     /// The line, from 1.
     pub line: u32,
@@ -196,7 +178,6 @@ pub struct NamelistInput {
     pub location: SourceLocation,
     /// The variable that is read.
     pub variable: Formula,
-    /// The namelist group.
     pub group: Arc<str>,
     /// The value of the variable before the READ. The variable keeps this value if the input does not mention it.
     pub previous_value: Formula,
@@ -211,9 +192,7 @@ pub struct Unknown {
     pub display_name: Arc<str>,
     /// The location of the statement that made the value unknown.
     pub location: SourceLocation,
-    /// The value's type.
     pub type_: Type,
-    /// The value's rank.
     pub rank: u8,
 }
 
@@ -224,7 +203,6 @@ pub enum Type {
     Integer(u8),
     /// REAL, with its kind.
     Real(u8),
-    /// LOGICAL.
     Logical,
     /// CHARACTER, with its length if the length is constant.
     Character(Option<u32>),
@@ -248,7 +226,6 @@ impl Real {
         Real { bits: (value + 0.0).to_bits(), kind }
     }
 
-    /// Returns the constant's value.
     pub fn value(self) -> f64 {
         f64::from_bits(self.bits)
     }
@@ -265,7 +242,6 @@ pub enum FormulaSubscript {
 
 /// The arithmetic and string operators.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
-#[allow(missing_docs, reason = "each is named after its operator")]
 pub enum FormulaOperator {
     Add,
     Subtract,
@@ -357,7 +333,6 @@ impl Formula {
         }))
     }
 
-    /// The expression's form.
     pub fn kind(&self) -> &Kind {
         &self.0.kind
     }
@@ -367,12 +342,10 @@ impl Formula {
         self.0.size
     }
 
-    /// The expression's type.
     pub fn type_(&self) -> Type {
         self.0.type_
     }
 
-    /// The expression's rank.
     pub fn rank(&self) -> u8 {
         self.0.rank
     }
@@ -403,12 +376,10 @@ impl Formula {
         })
     }
 
-    /// Whether a value in the expression is not known.
     pub fn has_unknown(&self) -> bool {
         self.0.contents.has_unknown
     }
 
-    /// Returns whether the expression contains an inquiry about an allocatable object.
     pub fn has_allocation_inquiry(&self) -> bool {
         self.0.contents.has_allocation_inquiry
     }
@@ -423,7 +394,6 @@ impl Formula {
         self.0.contents.has_shared_variable
     }
 
-    /// Whether a variable occurs in the expression.
     pub fn mentions(&self, root: &VariableRoot) -> bool {
         self.may_mention(root)
             && self.any_node(&mut |node| matches!(node.kind(), Kind::Value(variable) if variable.root == *root))
@@ -532,7 +502,6 @@ impl Kind {
         }
     }
 
-    /// Visits the node's direct children.
     pub fn for_each_child(&self, visit: &mut impl FnMut(&Formula)) {
         match self {
             Kind::Integer(_)
@@ -571,7 +540,6 @@ impl Kind {
 }
 
 impl FormulaSubscript {
-    /// Visits the node's direct children.
     pub fn for_each_child(&self, visit: &mut impl FnMut(&Formula)) {
         match self {
             FormulaSubscript::Index(index) => visit(index),

@@ -12,7 +12,6 @@ use super::formula::{Formula, FormulaOperator, Kind, Type};
 pub(super) struct Linear {
     /// The terms, each with its coefficient.
     pub terms: Vec<(Formula, i64)>,
-    /// The constant term.
     pub constant: i64,
 }
 
@@ -39,7 +38,6 @@ impl Linear {
         Some(Linear::from_numbered(&sum, &atoms))
     }
 
-    /// Returns the difference of two expressions.
     pub(super) fn difference(left: &Formula, right: &Formula) -> Option<Linear> {
         let mut atoms = Vec::new();
         let sum = numbered_sum(left, &mut atoms)?.checked_add_multiple(&numbered_sum(right, &mut atoms)?, -1)?;
@@ -51,12 +49,10 @@ impl Linear {
         Linear { terms, constant: sum.constant_term() }
     }
 
-    /// Returns the coefficient of `atom` in the sum.
     pub(super) fn coefficient(&self, atom: &Formula) -> i64 {
         self.terms.iter().find(|(candidate, _)| candidate == atom).map_or(0, |(_, factor)| *factor)
     }
 
-    /// Returns the sum as an expression.
     pub(super) fn to_formula(&self) -> Formula {
         let mut result: Option<Formula> = None;
         let raw = |operator, left, right| Formula::new(Kind::Arithmetic(operator, left, right));

@@ -13,7 +13,6 @@ use super::formula::{Formula, SourceLocation, Type, VariableRoot};
 pub struct ProcedureContract {
     /// The procedure's name, lower case.
     pub name: String,
-    /// The procedure's dummy arguments.
     pub dummies: Vec<CalleeDummy>,
     /// The procedure's requirements, in the order of the failing statements.
     pub requirements: Vec<Requirement>,
@@ -88,13 +87,9 @@ impl ProcedureContract {
 pub struct CalleeDummy {
     /// The dummy argument's name in lower case, or `*` for an alternate return.
     pub name: String,
-    /// The dummy argument's type.
     pub type_: Type,
-    /// The dummy argument's rank.
     pub rank: u8,
-    /// The declared INTENT, if any.
     pub intent: Option<Intent>,
-    /// Whether the dummy argument is OPTIONAL.
     pub is_optional: bool,
     /// Whether the procedure may change the dummy argument.
     pub is_changed: bool,
@@ -107,7 +102,6 @@ pub struct CalleeDummy {
 /// A failure point whose condition could not be computed.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Undecided {
-    /// The location of the failure.
     pub location: SourceLocation,
     /// The message that the program prints when it fails.
     pub message: Option<String>,
@@ -150,7 +144,6 @@ impl UndecidedReason {
 pub struct Requirement {
     /// The condition, in terms of the values on entry.
     pub condition: Formula,
-    /// The location of the failure.
     pub location: SourceLocation,
     /// The message that the program prints when it fails.
     pub message: Option<String>,

@@ -126,7 +126,6 @@ pub(super) struct Propagation<'b> {
 }
 
 impl<'u> BackwardAnalysis<'u> {
-    /// Prepares the analysis of a unit with the given failure points.
     pub(super) fn new(unit: &'u BackwardUnit<'u>, failures: &'u Failures) -> Self {
         let loops = LoopForest::new(&unit.flow.control);
         let mut analysis = BackwardAnalysis {
@@ -416,7 +415,6 @@ impl Propagation<'_> {
         self.combine_paths(conditions.into_iter().zip(needs).collect())
     }
 
-    /// Returns the precondition of a statement.
     pub(super) fn statement_precondition(&mut self, position: FlowPosition, after: Precondition) -> Precondition {
         let unit = self.analysis.unit;
         let id = unit.flow.statements[position];

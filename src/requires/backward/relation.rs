@@ -7,15 +7,12 @@ use serde::{Deserialize, Serialize};
 /// A relation that may be negated. Because of NaN, the negation of a real comparison is not always another relation.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct SignedRelation {
-    /// The comparison operator.
     pub relation: RelationalOperator,
-    /// Whether the comparison is negated.
     pub is_negated: bool,
 }
 
 /// The relational operators of Fortran.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
-#[allow(missing_docs, reason = "each is named after its operator")]
 pub enum RelationalOperator {
     Equal,
     NotEqual,

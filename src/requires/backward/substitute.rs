@@ -104,7 +104,6 @@ fn rebuild_if_changed(
     if new_part.is_same_node(part) { formula.clone() } else { make(new_part) }
 }
 
-/// Rebuilds a quantifier with a new range and body.
 fn rebuild_quantifier(counter: &Arc<QuantifiedRange>, range: [Formula; 3], body: Formula) -> Formula {
     let variable = Formula::new(Kind::BoundVariable(counter.id));
     super::connect::for_all(&variable, &counter.name, range, &body)

@@ -39,7 +39,6 @@ pub struct UnitRequirements {
 /// A call whose requirements cannot all be satisfied.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct FailingCall {
-    /// The statement of the call.
     pub statement: StatementId,
     /// The name of the subroutine, if the statement is a CALL of a known one.
     pub callee: Option<String>,

@@ -6,7 +6,6 @@ use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, Quantifie
 use super::relation::SignedRelation;
 use super::sections::as_section;
 
-/// Returns the text of an expression.
 pub fn text(formula: &Formula) -> String {
     text_and_strength(formula).0
 }

@@ -18,7 +18,6 @@ use super::grouped::Grouped;
 pub(super) struct Dominators {
     /// For each block, its preorder number in the dominator tree and the largest preorder number in its subtree.
     interval: IndexVec<BlockId, (u32, u32)>,
-    /// The dominance frontier of each block.
     frontier: Grouped<BlockId, BlockId>,
 }
 
@@ -47,7 +46,6 @@ impl Dominators {
         (first..=last).contains(&self.preorder(other_block))
     }
 
-    /// Returns the dominance frontier of a block.
     pub(super) fn frontier(&self, block: BlockId) -> &[BlockId] {
         self.frontier.items(block)
     }
@@ -58,7 +56,6 @@ impl Dominators {
 struct SemiNca<'a> {
     flow: &'a ControlFlow,
     preorder: &'a [(BlockId, Option<BlockId>)],
-    /// The depth-first number of each block.
     depth_first_number: IndexVec<BlockId, u32>,
     /// The parent of each block in the depth-first tree. Both are given by their depth-first numbers.
     parent: Vec<u32>,

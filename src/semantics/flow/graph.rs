@@ -292,7 +292,6 @@ impl Successors<'_> {
             || matches!(kind, StatementKind::RankCase(RankCase::Default, _))
     }
 
-    /// Returns the successors of an action statement.
     fn action_successors(&self, position: FlowPosition, id: StatementId, kind: &StatementKind) -> NextPositions {
         use StatementKind as Kind;
         let jump_targets = || self.jumps.targets(id).map(|target| self.position(target));

@@ -141,7 +141,6 @@ impl Resolution<'_> {
     }
 }
 
-/// Returns the name of a derived type.
 fn derived_type_name(type_: &DeclaredType<Name>) -> Option<Name> {
     match type_.base {
         DeclaredBase::Derived(name) | DeclaredBase::Class(name) => Some(name),

@@ -206,7 +206,6 @@ fn character_length(text: &str) -> Option<i64> {
     i64::try_from(inner.chars().count() - doubled).ok()
 }
 
-/// Evaluates a constant expression.
 pub(super) fn evaluate<N: Clone + Eq + Hash>(constant: &Constant<N>, environment: &impl Environment<N>) -> Option<i64> {
     match constant {
         Constant::Integer(value) => Some(*value),
@@ -297,7 +296,6 @@ pub(super) fn evaluate_elements<N: Clone + Eq + Hash>(
     }
 }
 
-/// Evaluates an element of an array constant.
 fn evaluate_element<N: Clone + Eq + Hash>(
     name: &N,
     arguments: &[Constant<N>],
@@ -310,7 +308,6 @@ fn evaluate_element<N: Clone + Eq + Hash>(
     elements.get(usize::try_from(offset).ok()?).copied()
 }
 
-/// Evaluates a reference to an intrinsic function.
 fn evaluate_intrinsic<N: Clone + Eq + Hash>(
     function: &Intrinsic,
     arguments: &[Constant<N>],

@@ -15,7 +15,6 @@ use super::symbol::{BaseType, ScopeId};
 /// The scopes of a tree with their declarations.
 #[derive(Clone, Debug)]
 pub(super) struct Declarations {
-    /// The scopes.
     pub scopes: Scopes,
     /// The derived types and DEC structures in order: the scope of each, its name, and the name of its parent type.
     pub types: Vec<(ScopeId, Option<Name>, Option<Name>)>,
@@ -32,7 +31,6 @@ pub(super) struct DeclarationCollector<'t> {
     pub(super) last_enumerator: Option<Name>,
 }
 
-/// Collects the declarations of a tree.
 pub(super) fn declare(tree: &Tree) -> Declarations {
     let scopes = Scopes::from_tree(tree);
     let mut collector =

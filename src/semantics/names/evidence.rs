@@ -7,11 +7,9 @@ use camfort_syntax::{ArgumentValue, Part, Reference};
 /// How a name is used in a file.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct NameEvidence {
-    /// Whether the name is imported by a USE statement.
     pub is_imported: bool,
     /// Whether the name comes from a known external module, such as `mpi`.
     pub is_external: bool,
-    /// Whether the name is called by a CALL statement.
     pub is_called: bool,
     /// Whether the name occurs in an expression with a parenthesised list, as in `y = f(x)`.
     pub has_parenthesised_list: bool,
@@ -24,7 +22,6 @@ pub(super) struct NameEvidence {
 }
 
 impl NameEvidence {
-    /// Records one use of the name.
     pub(super) fn add(&mut self, reference: &Reference, access: Access) {
         if let Some(part) = reference.parts.first() {
             self.add_part(part, reference.parts.len() == 1, access);

@@ -42,7 +42,6 @@ pub(super) struct Resolution<'t> {
     may_import_twice: bool,
 }
 
-/// Resolves the names of a tree.
 pub(super) fn resolve_tree(tree: &Tree, index: &ModuleIndex) -> Resolved {
     let declarations = declare(tree);
     let own_summaries = module_summaries(tree, &declarations);
@@ -221,7 +220,6 @@ impl Resolution<'_> {
         }
     }
 
-    /// Adds a symbol to a scope.
     pub(super) fn add_symbol(
         &mut self,
         scope: ScopeId,

@@ -21,7 +21,6 @@ pub(super) const FILE_SCOPE: ScopeId = ScopeId::from_raw(0);
 pub(super) struct Scope {
     /// The construct that creates the scope.
     pub kind: ScopeKind,
-    /// The enclosing scope.
     pub parent: Option<ScopeId>,
     /// The scope of the enclosing program unit or file. A unit's scope refers to itself.
     unit: ScopeId,
@@ -33,9 +32,7 @@ pub(super) struct Scope {
     pub by_name: FxHashMap<Name, u32>,
     /// Indices into `symbols`, in the order in which statements mention them.
     pub mention_order: Vec<u32>,
-    /// The scope's USE statements.
     pub uses: Vec<DeclaredUse<Name>>,
-    /// The scope's PUBLIC and PRIVATE declarations.
     pub access: Accessibility<Name>,
     /// The scope's IMPLICIT rules. They are consulted only if the scope is a program unit.
     pub implicit: ImplicitRules,
@@ -91,9 +88,7 @@ pub(super) enum UnseenCode {
 /// The implicit typing rules of one unit. Later entries take precedence.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ImplicitRules {
-    /// Whether the unit has IMPLICIT NONE.
     pub has_implicit_none: bool,
-    /// Letter ranges with their types.
     pub letter_ranges: Vec<(u8, u8, DeclaredType<Name>)>,
 }
 
@@ -146,7 +141,6 @@ impl Scope {
         (self.symbols, self.by_name, self.mention_order) = Default::default();
     }
 
-    /// Returns the declaration of a name, if there is one.
     pub(super) fn declaration(&self, name: Name) -> Option<&Declared<Name>> {
         self.symbols.get(*self.by_name.get(&name)? as usize)
     }
@@ -164,17 +158,14 @@ pub(super) struct Scopes {
 }
 
 impl Scopes {
-    /// Returns the scope of a unit.
     pub(super) fn for_unit(unit: UnitId) -> ScopeId {
         ScopeId::from_raw(unit.raw() + 1)
     }
 
-    /// Returns the scope with this id.
     pub(super) fn get(&self, id: ScopeId) -> &Scope {
         &self.all[id]
     }
 
-    /// Returns the scope with this id, for modification.
     pub(super) fn get_mut(&mut self, id: ScopeId) -> &mut Scope {
         &mut self.all[id]
     }

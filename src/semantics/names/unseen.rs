@@ -58,12 +58,10 @@ impl PlaceholderTypes {
         id
     }
 
-    /// Returns the components of each type.
     pub(super) fn components(&self) -> Vec<&[TypeComponent]> {
         self.tables.iter().map(|table| &table.components[..]).collect()
     }
 
-    /// Adds a component to a type.
     pub(super) fn add_component(&mut self, id: TypeId, component: TypeComponent) {
         let position = id.raw().checked_sub(self.first_id).map(|offset| offset as usize);
         if let Some(table) = position.and_then(|position| self.tables.get_mut(position)) {

@@ -99,7 +99,6 @@ pub(super) struct EffectCollector<'t> {
     pub(super) known: &'t KnownProcedures<'t>,
     pub(super) id: StatementId,
     pub(super) position: FlowPosition,
-    /// The variables that hold the unit's results.
     result_variables: Vec<SymbolId>,
     /// The references to functions in the statement.
     function_references: Vec<&'t Part>,

@@ -15,7 +15,6 @@ const ERROR_WORDS: &str = "abort,bad ,cannot ,error ,errors ,exceed,fail,fatal,i
 /// The beginnings of words that occur in the message of a normal end, possibly together with one of [`ERROR_WORDS`].
 const SUCCESS_WORDS: &str = "complete,converge,done ,finish,no error,normal,nothing ,success,without error";
 
-/// Returns whether a message has a word from a list.
 fn has_word(message: &str, list: &str) -> bool {
     let words = message.split(|character: char| !character.is_ascii_alphabetic()).filter(|word| !word.is_empty());
     let text = format!(" {} ", words.collect::<Vec<_>>().join(" ").to_ascii_lowercase());

@@ -20,7 +20,6 @@ use super::summary::ProcedureSummary;
 /// Maps the symbolic variables of a callee to terms of the caller, for one call.
 pub struct CallSubstitution<'c> {
     callee: &'c ProcedureSummary,
-    /// The actual argument of each dummy argument.
     actual_arguments: Vec<Option<&'c Expression>>,
     terms: FxHashMap<SymbolicVariable, Term>,
 }
@@ -37,7 +36,6 @@ impl<'c> CallSubstitution<'c> {
         CallSubstitution { callee, actual_arguments: actual, terms: FxHashMap::default() }
     }
 
-    /// Returns the actual argument of a dummy argument.
     pub fn actual_argument(&self, dummy: usize) -> Option<&'c Expression> {
         self.actual_arguments.get(dummy).copied().flatten()
     }
@@ -308,15 +306,12 @@ fn is_overlaid(point: &Point<'_, '_>, actual: &Expression) -> bool {
 
 /// An actual argument whose dummy argument has an explicit shape. All terms are expressed in the caller's variables.
 pub struct ExplicitArgument<'a> {
-    /// The name of the dummy argument.
     pub dummy: String,
-    /// The actual argument.
     pub actual: &'a Expression,
     /// Whether the callee may change the dummy argument.
     pub is_changed: bool,
     /// The extents of the dummy argument, as `upper - lower + 1`. They may be negative.
     pub extents: Vec<Term>,
-    /// The lower bounds of the dummy argument.
     pub lower_bounds: Vec<Term>,
     /// The positions, in array element order, of the furthest elements of the dummy argument that the callee may access
     /// in this call.

@@ -226,7 +226,6 @@ impl<'t> SymbolicUnit<'t> {
     }
 }
 
-/// Creates a dimension with constant bounds.
 fn constant_dimension(lower: i64, upper: i64) -> Option<DimensionBounds> {
     explicit_dimension(constant(lower), constant(upper))
 }

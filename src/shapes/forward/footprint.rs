@@ -32,7 +32,6 @@ impl LastAccess {
 /// A reference to a dummy array.
 #[derive(Clone, Debug)]
 pub struct DummyAccess {
-    /// The dummy array.
     pub dummy: SymbolId,
     /// The location of the reference.
     pub span: Span,

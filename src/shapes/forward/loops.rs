@@ -65,7 +65,6 @@ impl SymbolicUnit<'_> {
         })
     }
 
-    /// Returns whether a region is a counted loop.
     pub(super) fn is_counted(&self, region: LoopRegionId) -> bool {
         let Some(id) = self.store.regions[region].do_loop else { return false };
         let header = self.code.flow.loops.loops[id].header;

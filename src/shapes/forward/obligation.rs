@@ -54,21 +54,14 @@ pub enum Subject {
         dimension: usize,
     },
     /// Two sizes, where the available size must be at least the required size.
-    Sizes {
-        /// The available size.
-        available: Amount,
-        /// The required size.
-        required: Amount,
-    },
+    Sizes { available: Amount, required: Amount },
     /// A precondition of a callee.
     Callee {
-        /// The name of the callee.
         procedure: String,
         /// The file of the callee's statement that imposes the precondition, or `None` for the current file.
         file: Option<std::path::PathBuf>,
         /// The line of the callee's statement that imposes the precondition.
         line: u32,
-        /// The text of the precondition.
         text: String,
     },
 }
@@ -104,7 +97,6 @@ impl Subject {
 pub struct Amount {
     /// The text before the number: `'x' has`.
     pub clause: String,
-    /// The value of the size.
     pub number: Term,
     /// Whether the word "elements" follows the number.
     pub counts_elements: bool,
@@ -123,7 +115,6 @@ impl Amount {
         Amount { clause: clause.into(), number, counts_elements: false, quoted_code: None }
     }
 
-    /// Records the code that the clause quotes.
     #[must_use]
     pub fn with_quoted_code(self, owner: impl Into<String>) -> Self {
         Amount { quoted_code: Some(owner.into()), ..self }
@@ -145,25 +136,20 @@ impl Amount {
 pub struct BoundedSubscript {
     /// The text of the array reference, such as `a(i-1,j)`.
     pub reference: String,
-    /// The name of the array.
     pub array: String,
     /// The dimension of the subscript, counted from 1, and the rank of the array.
     pub dimension: (usize, usize),
-    /// The value of the subscript.
     pub value: Term,
     /// The condition under which the section or substring that this subscript limits is not empty. It is true for a
     /// scalar subscript.
     pub is_not_empty: Condition,
-    /// The lower bound.
     pub lower: Term,
-    /// The upper bound, if there is one.
     pub upper: Option<Term>,
 }
 
 /// An array that a statement names. An equality between its extents may be reported.
 #[derive(Clone, Debug)]
 pub struct NamedArray {
-    /// The array's name.
     pub name: String,
     /// The array's extents, where they are known.
     pub extents: Vec<Option<Term>>,
@@ -183,7 +169,6 @@ pub struct StatementObligations {
     pub obligations: Vec<Obligation>,
     /// The extents of the statement's array operands. Each is assumed to be at least 1 unless that is impossible.
     pub operand_extents: Vec<Term>,
-    /// The arrays that the statement names.
     pub arrays: Vec<NamedArray>,
     /// Behaviour that does not make the program fail but is probably unintended.
     pub anomalies: Vec<Anomaly>,
@@ -202,7 +187,6 @@ pub struct Anomaly {
     pub guard: Condition,
     /// The condition under which the behaviour is not suspicious.
     pub harmless_if: Condition,
-    /// The message of the finding.
     pub message: String,
     /// The variables that the message quotes. The first is the array that has the anomaly.
     pub subjects: Vec<String>,
@@ -212,7 +196,6 @@ pub struct Anomaly {
 
 /// An analysis that generates the obligations of statements.
 pub trait ObligationSource {
-    /// Returns the obligations of a statement.
     fn obligations(&self, point: &mut Point<'_, '_>) -> StatementObligations;
 
     /// Returns the extents of an expression, if they are known. The list is empty for a scalar.

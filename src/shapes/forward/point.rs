@@ -22,15 +22,12 @@ const MAX_SHAPE_REQUESTS: u32 = 16;
 
 /// A program point during symbolic execution: a statement, with the state and the path condition before it.
 pub struct Point<'p, 't> {
-    /// The unit.
     pub unit: &'p mut SymbolicUnit<'t>,
     /// The state before the statement.
     pub state: &'p SymbolicState,
-    /// The statement.
     pub statement: StatementId,
     /// The enclosing loops, outermost first.
     pub enclosing_loops: Vec<LoopRegionId>,
-    /// The path condition.
     pub path_condition: Condition,
     /// Names that are bound to terms and do not refer to variables, innermost last.
     pub bound_names: Vec<(Name, Term)>,
@@ -124,7 +121,6 @@ impl<'t> Point<'_, 't> {
         Some(term)
     }
 
-    /// Returns the dimensions of an expression that is a whole array.
     pub fn whole_array_dimensions(&mut self, expression: &Expression) -> Option<std::rc::Rc<[DimensionBounds]>> {
         let ExpressionKind::Reference(reference) = &expression.kind else { return None };
         if reference.parts.last().is_some_and(|part| part.lists.is_empty()) {

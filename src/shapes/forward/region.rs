@@ -24,11 +24,8 @@ define_index_type! {
 /// A loop, or the whole unit.
 #[derive(Clone, Debug, Default)]
 pub struct LoopRegion {
-    /// The enclosing region.
     pub parent: Option<LoopRegionId>,
-    /// The region's first statement.
     pub first: FlowPosition,
-    /// The region's last statement.
     pub last: FlowPosition,
     /// The DO construct, if the region is one.
     pub do_loop: Option<LoopId>,
@@ -75,7 +72,6 @@ pub struct Counter {
 /// An iteration of a loop, in which each counter has its first or its last value.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Iteration {
-    /// The loop.
     pub region: LoopRegionId,
     /// One bit for each counter, set if the counter has its last value.
     pub last_value_bits: usize,
@@ -106,7 +102,6 @@ pub(super) type Iterations = SmallVec<[Iteration; 4]>;
 pub(super) struct Replacement {
     /// The selected iterations. The variables of these loops and of their inner loops are substituted.
     pub iterations: Iterations,
-    /// The term for each variable.
     pub terms: FxHashMap<SymbolicVariable, Term>,
     /// A cache of substituted conditions.
     pub conditions: FxHashMap<Condition, Condition>,
@@ -133,7 +128,6 @@ define_index_type! {
 /// The substitutions of a unit, one for each combination of loop iterations that has been examined.
 #[derive(Debug, Default)]
 pub(super) struct Replacements {
-    /// The substitutions.
     pub all: IndexVec<ReplacementId, Replacement>,
     /// The substitution for each list of iterations, or `None` if it cannot be expressed.
     pub by_iterations: FxHashMap<Iterations, Option<ReplacementId>>,
@@ -254,7 +248,6 @@ fn region_ranges(tree: &Tree, flow: &UnitFlow) -> Result<Vec<PositionRange>, Not
     Ok(loops)
 }
 
-/// Returns the edges of the control-flow graph.
 fn edges(flow: &UnitFlow) -> impl Iterator<Item = (BlockId, BlockId)> {
     flow.control.blocks.indices().flat_map(|source| flow.control.successors(source).map(move |target| (source, target)))
 }

@@ -21,7 +21,6 @@ pub struct Execution<'s> {
     pub position: FlowPosition,
     /// The loops that enclose the statement.
     pub enclosing_loops: &'s [LoopRegionId],
-    /// The path condition.
     pub path_condition: &'s Condition,
 }
 

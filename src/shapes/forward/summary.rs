@@ -20,9 +20,7 @@ use super::store::{EntryVariable, VariableInfo, VariableOrigin};
 /// The summary of a procedure, as its callers use it.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ProcedureSummary {
-    /// The procedure's name.
     pub name: String,
-    /// The file that defines the procedure.
     pub file: PathBuf,
     /// The procedure's dummy arguments in order.
     pub dummies: Vec<DummySummary>,
@@ -38,7 +36,6 @@ pub struct ProcedureSummary {
     pub result_extents: Option<Vec<Term>>,
     /// The caller-visible arrays that the procedure leaves allocated.
     pub allocations: Vec<CalleeAllocation>,
-    /// The procedure's preconditions.
     pub assumptions: Vec<Assumption>,
     /// The [provisos](super::CheckedStatement::proviso) of the procedure's findings, in statement order. A proviso is a
     /// condition on the arguments that makes a finding harmless.
@@ -106,13 +103,10 @@ impl ProcedureSummary {
 /// The parts of a summary that are known without executing the procedure.
 #[derive(Clone, Debug)]
 pub struct SummaryParts {
-    /// The procedure's name.
     pub name: String,
-    /// The procedure's file.
     pub file: PathBuf,
     /// The procedure's dummy arguments. Their bounds are expressed in the procedure's own symbolic variables.
     pub dummies: Vec<DummySummary>,
-    /// The extents of the procedure's result.
     pub result_extents: Option<Vec<Term>>,
     /// The non-local variables that the procedure may change.
     pub shared_changes: SharedChanges,
@@ -144,7 +138,6 @@ impl SharedChanges {
         SharedChanges { includes_all: true, ..SharedChanges::default() }
     }
 
-    /// Adds a variable.
     pub fn add(&mut self, root: EntryVariable, is_in_common: bool) {
         match root {
             _ if is_in_common => self.includes_common = true,
@@ -270,7 +263,6 @@ const MAX_QUOTED_LENGTH: usize = 2_000;
 
 /// The calls of a file, and the summaries of the procedures that they invoke.
 pub trait Callees {
-    /// Returns the call sites of a statement.
     fn sites(&self, statement: StatementId) -> &[CallSite<'_>];
 
     /// Returns the summaries of the procedures that a call may invoke; `None` stands for a procedure without a summary.

@@ -24,7 +24,6 @@ pub struct SymbolicUnit<'t> {
     pub obligation_source: &'t dyn ObligationSource,
     /// The symbolic variables.
     pub store: ValueStore,
-    /// The solver for conditions.
     pub solver: ConditionSolver,
     /// The obligations of earlier statements.
     pub(super) facts: Facts,

@@ -4,7 +4,6 @@ use camfort_diagnostics::{Example, Level, Rule};
 
 use super::defaults::SHAPES_DEFAULTS;
 
-/// The rule A003, `argument-too-small`.
 pub(crate) static ARGUMENT_TOO_SMALL: Rule = Rule {
     code: "A003",
     name: "argument-too-small",
@@ -53,7 +52,6 @@ end subroutine
     ..SHAPES_DEFAULTS
 };
 
-/// The rule A007, `dummy-bounds-differ`.
 pub(crate) static DUMMY_BOUNDS_DIFFER: Rule = Rule {
     code: "A007",
     name: "dummy-bounds-differ",
@@ -101,7 +99,6 @@ end subroutine
     ..SHAPES_DEFAULTS
 };
 
-/// The rule A009, `count-exceeds-buffer`.
 pub(crate) static COUNT_EXCEEDS_BUFFER: Rule = Rule {
     code: "A009",
     name: "count-exceeds-buffer",
@@ -138,7 +135,6 @@ end subroutine
     ..SHAPES_DEFAULTS
 };
 
-/// The rule A013, `permuted-extents`.
 pub(crate) static PERMUTED_EXTENTS: Rule = Rule {
     code: "A013",
     name: "permuted-extents",
@@ -182,7 +178,6 @@ end subroutine
     ..SHAPES_DEFAULTS
 };
 
-/// The rule A021, `call-breaks-assumption`.
 pub(crate) static CALL_BREAKS_ASSUMPTION: Rule = Rule {
     code: "A021",
     name: "call-breaks-assumption",

@@ -4,7 +4,6 @@ use camfort_diagnostics::{Example, Harm, Level, Rule};
 
 use super::defaults::SHAPES_DEFAULTS;
 
-/// The rule A004, `out-of-bounds`.
 pub(crate) static OUT_OF_BOUNDS: Rule = Rule {
     code: "A004",
     name: "out-of-bounds",
@@ -51,7 +50,6 @@ end subroutine
     ..SHAPES_DEFAULTS
 };
 
-/// The rule A005, `section-out-of-bounds`.
 pub(crate) static SECTION_OUT_OF_BOUNDS: Rule = Rule {
     code: "A005",
     name: "section-out-of-bounds",
@@ -81,7 +79,6 @@ end subroutine
     ..SHAPES_DEFAULTS
 };
 
-/// The rule A008, `substring-out-of-bounds`.
 pub(crate) static SUBSTRING_OUT_OF_BOUNDS: Rule = Rule {
     code: "A008",
     name: "substring-out-of-bounds",
@@ -120,7 +117,6 @@ end subroutine
     ..SHAPES_DEFAULTS
 };
 
-/// The rule A022, `relies-on-short-circuit`.
 pub(crate) static RELIES_ON_SHORT_CIRCUIT: Rule = Rule {
     code: "A022",
     name: "relies-on-short-circuit",

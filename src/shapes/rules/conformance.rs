@@ -4,7 +4,6 @@ use camfort_diagnostics::{Example, Level, Rule};
 
 use super::defaults::SHAPES_DEFAULTS;
 
-/// The rule A001, `shapes-differ`.
 pub(crate) static SHAPES_DIFFER: Rule = Rule {
     code: "A001",
     name: "shapes-differ",
@@ -39,7 +38,6 @@ end subroutine
     ..SHAPES_DEFAULTS
 };
 
-/// The rule A002, `intrinsic-arguments-differ`.
 pub(crate) static INTRINSIC_ARGUMENTS_DIFFER: Rule = Rule {
     code: "A002",
     name: "intrinsic-arguments-differ",
@@ -73,7 +71,6 @@ end subroutine
     ..SHAPES_DEFAULTS
 };
 
-/// The rule A006, `extent-negative`.
 pub(crate) static EXTENT_NEGATIVE: Rule = Rule {
     code: "A006",
     name: "extent-negative",
@@ -105,7 +102,6 @@ end subroutine
     ..SHAPES_DEFAULTS
 };
 
-/// The rule A012, `contradictory-sizes`.
 pub(crate) static CONTRADICTORY_SIZES: Rule = Rule {
     code: "A012",
     name: "contradictory-sizes",

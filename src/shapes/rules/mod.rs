@@ -15,7 +15,6 @@ pub(super) use bounds::{OUT_OF_BOUNDS, RELIES_ON_SHORT_CIRCUIT, SECTION_OUT_OF_B
 pub(super) use conformance::{CONTRADICTORY_SIZES, EXTENT_NEGATIVE, INTRINSIC_ARGUMENTS_DIFFER, SHAPES_DIFFER};
 pub(super) use values::{CONTRADICTED_FACT, MAY_FAIL, ONLY_WHEN_ONE, ONLY_WHEN_SQUARE};
 
-/// The rules of `shapes`.
 pub(super) const ALL: &[&Rule] = &[
     &SHAPES_DIFFER,
     &INTRINSIC_ARGUMENTS_DIFFER,

@@ -4,7 +4,6 @@ use camfort_diagnostics::{Example, Harm, Level, Rule};
 
 use super::defaults::SHAPES_DEFAULTS;
 
-/// The rule A010, `only-when-square`.
 pub(crate) static ONLY_WHEN_SQUARE: Rule = Rule {
     code: "A010",
     name: "only-when-square",
@@ -51,7 +50,6 @@ end subroutine
     ..SHAPES_DEFAULTS
 };
 
-/// The rule A011, `only-when-one`.
 pub(crate) static ONLY_WHEN_ONE: Rule = Rule {
     code: "A011",
     name: "only-when-one",
@@ -88,7 +86,6 @@ end subroutine
     ..SHAPES_DEFAULTS
 };
 
-/// The rule A020, `may-fail`.
 pub(crate) static MAY_FAIL: Rule = Rule {
     code: "A020",
     name: "may-fail",
@@ -132,7 +129,6 @@ end program
     ..SHAPES_DEFAULTS
 };
 
-/// The rule A023, `contradicted-fact`.
 pub(crate) static CONTRADICTED_FACT: Rule = Rule {
     code: "A023",
     name: "contradicted-fact",

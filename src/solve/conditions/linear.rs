@@ -83,7 +83,6 @@ impl Problem {
         Some(problem)
     }
 
-    /// Returns the number of variables.
     pub(super) fn variable_count(&self) -> usize {
         self.variable_count as usize
     }
@@ -307,7 +306,6 @@ impl Problem {
         Some(std::iter::once(LinearFormula::Zero(balance)).chain(range).collect())
     }
 
-    /// Returns a new variable.
     fn fresh_variable(&mut self) -> Variable {
         self.variable_count += 1;
         self.variable_count - 1

@@ -32,7 +32,6 @@ fn variable_bit(variable: Variable) -> u64 {
 }
 
 impl Inequalities {
-    /// Creates an empty set for the variables below `variable_count`.
     pub(super) fn new(variable_count: usize) -> Self {
         Inequalities { rows: Vec::new(), signatures: Vec::new(), sign_counts: vec![(0, 0); variable_count] }
     }
@@ -68,7 +67,6 @@ impl Inequalities {
         if factor > 0 { positive } else { negative }
     }
 
-    /// Returns the number of inequalities.
     pub(super) fn len(&self) -> usize {
         self.rows.len()
     }

@@ -81,7 +81,6 @@ impl SharedAnswers {
         Some((answer, *work))
     }
 
-    /// Caches the answer to a query.
     pub fn insert(&self, question: &AnswerKey, answer: &Satisfiable, work: u32) {
         let answer = match answer {
             Satisfiable::Model(model) => {

@@ -25,7 +25,6 @@ pub(crate) struct Conditional {
 }
 
 impl Conditional {
-    /// Returns whether the current branch is active.
     pub(crate) fn is_active(&self) -> bool {
         self.active
     }

@@ -135,7 +135,6 @@ pub(super) fn unquoted_name(text: &[u8]) -> Option<&[u8]> {
 }
 
 impl MacroTable {
-    /// Expands all macros in `text`.
     pub(super) fn expand_text(&mut self, text: &[u8]) -> Result<Vec<u8>, ExpansionError> {
         let mut expansion = MacroExpansion {
             table: self,

@@ -31,7 +31,6 @@ pub(super) struct Macro {
 }
 
 impl Macro {
-    /// Creates an object-like macro.
     pub(super) fn object_like(name: &[u8], body: &[u8]) -> Macro {
         Macro { name: name.to_vec(), parameter_count: None, variadic: false, body: parse_body(body, &[]) }
     }
@@ -187,13 +186,11 @@ impl MacroTable {
         self.examples.get(name).copied()
     }
 
-    /// Removes a macro.
     pub(super) fn undefine(&mut self, name: &[u8]) {
         self.examples.remove(name);
         self.macros.remove(name);
     }
 
-    /// Returns whether a macro of this name is defined.
     pub(super) fn is_defined(&self, name: &[u8]) -> bool {
         self.macros.contains_key(name) || self.examples.contains_key(name) || name == b"__LINE__" || name == b"__FILE__"
     }
@@ -218,7 +215,6 @@ impl MacroTable {
         self.fuel = (1 << 22) + source_size.saturating_mul(4);
     }
 
-    /// Returns the macro of this name.
     pub(super) fn get(&self, name: &[u8]) -> Option<Rc<Macro>> {
         if !self.may_be_macro(name) {
             return None;

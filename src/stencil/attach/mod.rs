@@ -33,7 +33,6 @@ use regions::RegionDeclarations;
 /// A specification with the statement that follows it.
 #[derive(Clone, Debug)]
 pub struct AttachedSpecification {
-    /// The parsed specification.
     pub specification: Specification,
     /// The text of the comment, with a map from its offsets to source positions.
     pub text: SpecificationText,

@@ -86,9 +86,7 @@ pub fn visit_region_variables<'r>(region: &'r Region, visit: &mut dyn FnMut(&'r 
 
 /// Resolves region variables at any position in a file.
 pub struct RegionScopes<'t> {
-    /// The syntax tree of the file.
     pub tree: &'t Tree,
-    /// The resolved names of the file.
     pub resolved: &'t Resolved,
     /// The region variables of the project's modules.
     pub modules: ModuleRegions<'t>,

@@ -15,7 +15,6 @@ use crate::{AnalysisDepth, StencilOptions, Stencils, summarise};
 /// The options of `check`.
 #[derive(Clone, Debug, Default)]
 pub struct CheckOptions {
-    /// The options that all stencil analyses share.
     pub stencils: StencilOptions,
     /// Which computations must have a specification.
     pub require: Require,
@@ -26,7 +25,6 @@ pub struct CheckOptions {
 pub struct CheckOutcome {
     /// The findings, sorted by location.
     pub findings: Vec<Finding>,
-    /// The verdicts on the specifications.
     pub verdicts: SpecificationVerdicts,
 }
 

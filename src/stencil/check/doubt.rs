@@ -93,7 +93,6 @@ fn doubt_text(unknown_name: UnknownReason) -> String {
     }
 }
 
-/// Returns the left side of a computation.
 fn left_side<'s>(input: CheckInput<'s>, computation: &Computation) -> Option<&'s Reference> {
     assignment_of(&input.scopes.tree.statements[computation.statement].kind).map(|(target, ..)| target)
 }

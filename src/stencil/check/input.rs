@@ -32,7 +32,6 @@ pub type ClaimFilter<'o> = dyn Fn(&Location, &str) -> bool + 'o;
 pub struct CheckRequest<'d> {
     /// Which computations must have a specification.
     pub require: Require,
-    /// All known rules.
     pub registry: Registry,
     /// The severities of the rules. A rule that is off is neither reported nor fixed.
     pub levels: &'d Levels,
@@ -51,9 +50,7 @@ pub struct CheckInput<'s> {
     pub scopes: &'s RegionScopes<'s>,
     /// The specifications in the comments.
     pub specifications: &'s Specifications,
-    /// The array computations.
     pub computations: &'s [Computation],
-    /// The inferred specifications.
     pub inference: &'s Inference,
     /// Whether to reproduce the behaviour of the paper and of CamFort, without the extensions in section 6 of
     /// docs/reference/semantics.md.
@@ -61,12 +58,10 @@ pub struct CheckInput<'s> {
 }
 
 impl CheckInput<'_> {
-    /// Returns the span of a statement.
     pub fn statement_span(&self, statement: StatementId) -> Span {
         self.scopes.tree.statements[statement].span
     }
 
-    /// Returns the location of a statement.
     pub fn statement_location(&self, statement: StatementId) -> Location {
         Location::from_span(&self.scopes.tree.source.texts, self.statement_span(statement))
     }

@@ -60,7 +60,6 @@ impl Alignments {
 }
 
 impl ReadCollector<'_, '_> {
-    /// Collects the reads of an intrinsic function's arguments.
     pub(super) fn collect_intrinsic(&mut self, function: &Intrinsic, list: &ArgumentList, alignments: &Alignments) {
         let context = self.context();
         let argument = |keyword: &str| function.argument(keyword, list, &context.tree.names);

@@ -25,7 +25,6 @@ pub type ConstantNames = BTreeMap<(usize, i64), Box<str>>;
 pub struct RelativeRead {
     /// The index in each dimension, relative to the assigned element.
     pub offsets: Offsets,
-    /// The span of the array reference.
     pub span: Span,
     /// The statement that contains the read: the root assignment, or a statement whose value flows to the root.
     pub statement: StatementId,
@@ -34,7 +33,6 @@ pub struct RelativeRead {
 /// The reads of one array whose values flow into one assignment, the root of the computation.
 #[derive(Clone, Debug)]
 pub struct ArrayAccess {
-    /// The array.
     pub array: ArrayKey,
     /// The array's name as spelt in the first read.
     pub spelling: String,
@@ -101,11 +99,9 @@ impl ArrayAccess {
 /// An array whose reads no stencil specification can describe, with the reason and the location of the cause.
 #[derive(Clone, Debug)]
 pub struct UndescribedArray {
-    /// The array.
     pub array: ArrayKey,
     /// The array's name as spelt in the first read.
     pub spelling: String,
-    /// The reason why the reads cannot be described.
     pub reason: Reason,
     /// The span of the subscript or reference that prevents a description.
     pub span: Span,

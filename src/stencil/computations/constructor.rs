@@ -167,7 +167,6 @@ impl ReadCollector<'_, '_> {
         Index::constant(0).plus_scaled(&turns, items)
     }
 
-    /// Returns the number of elements of a section.
     fn section_length(&self, value: &Expression) -> Option<Index> {
         let context = self.context();
         let ExpressionKind::Reference(reference) = &value.kind else { return None };

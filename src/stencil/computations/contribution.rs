@@ -24,7 +24,6 @@ pub(super) struct Contribution {
 /// The root assignment of a computation, with all array reads whose values flow into it.
 #[derive(Clone, Debug)]
 pub(super) struct Root {
-    /// Position of the assignment.
     pub position: FlowPosition,
     /// Whether the assignment is a computation root, that is, it depends on an array read that varies with a loop or
     /// section. Any other assignment is described only at the caller's request.

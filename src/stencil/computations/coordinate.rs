@@ -63,7 +63,6 @@ pub struct AbsoluteIndex {
 }
 
 impl AbsoluteIndex {
-    /// Returns the absolute index with a constant value.
     pub fn constant(value: i64) -> Self {
         let form = IndexSum::constant(value);
         AbsoluteIndex { encoded: Some(encode_fixed_index(&form, None)), form }
@@ -110,9 +109,7 @@ impl LeftSide {
 pub struct ClassifiedRead {
     /// The classified subscripts, one per dimension.
     pub coordinates: Vec<Coordinate>,
-    /// The subscripts as written.
     pub subscripts: Vec<WrittenSubscript>,
-    /// The span of the array reference.
     pub span: Span,
     /// A number that distinguishes the reads made by one function reference, or 0 for a direct read.
     pub ordinal: u32,
@@ -136,16 +133,13 @@ impl ClassifiedRead {
 /// The source location and subscripts of an array reference.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct WrittenReference {
-    /// The span of the array reference.
     pub span: Span,
-    /// The subscripts of the reference.
     pub subscripts: Vec<WrittenSubscript>,
 }
 
 /// The source location and syntactic form of one subscript.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct WrittenSubscript {
-    /// The span of the subscript.
     pub span: Span,
     /// The constant term of the subscript, such as 1 for `i+1`. It is 0 for a section.
     pub constant: i64,

@@ -35,7 +35,6 @@ pub struct SurveyRead {
     /// One form per dimension. If some index is neither a neighbourhood index nor absolute, each index with several
     /// values is represented by its first value.
     pub indices: Vec<IndexForm>,
-    /// The span of the array reference.
     pub span: Span,
     /// A number that distinguishes the reads made by one function reference, or 0 for a direct read.
     pub ordinal: u32,

@@ -110,7 +110,6 @@ pub enum FunctionArray {
 pub enum FunctionSubscript {
     /// A subscript with a list of possible values. The function reads either one of them or all of them.
     Values {
-        /// The values.
         values: Vec<FunctionIndex>,
         /// Whether the function reads all the values, and not just one.
         are_all_read: bool,
@@ -136,9 +135,7 @@ pub(super) type ProcedureName = (Option<String>, String);
 /// The read summaries of the procedures in one file.
 #[derive(Clone, Debug, Default)]
 pub struct FileReadSummaries {
-    /// The summaries of the file's functions.
     pub functions: FxHashMap<ProcedureName, Arc<FunctionReads>>,
-    /// The summaries of the file's subroutines.
     pub subroutines: FxHashMap<ProcedureName, Arc<SubroutineReads>>,
 }
 
@@ -164,9 +161,7 @@ pub(super) struct ReadSummaries<'t> {
     pub(super) library: &'t dyn SummaryLibrary,
     /// The array lower bounds that are not constants.
     pub lower_bounds: LowerBounds<'t>,
-    /// The summaries of this file's functions.
     pub(super) function_summaries: Summaries<UnitId, Option<Arc<FunctionReads>>>,
-    /// The summaries of this file's subroutines.
     pub(super) subroutine_summaries: Summaries<UnitId, Option<Arc<SubroutineReads>>>,
 }
 

@@ -18,7 +18,6 @@ enum DummyRank {
     /// A scalar, which receives one element.
     Scalar,
     Array,
-    /// The rank is unknown.
     Unknown,
 }
 

@@ -42,7 +42,6 @@ pub enum Reason {
 }
 
 impl Reason {
-    /// All variants of `Reason`.
     pub const ALL: [Reason; 17] = [
         Reason::AbsoluteOnly,
         Reason::NonNeighbourIndex,

@@ -13,9 +13,7 @@ use crate::indices::Index;
 /// One subscript with its span.
 #[derive(Clone, Debug)]
 pub struct Subscript {
-    /// The form of the subscript.
     pub kind: SubscriptKind,
-    /// The span of the subscript.
     pub span: Span,
     /// The spelling of the subscript, if it is a named constant.
     pub constant_name: Option<Box<str>>,
@@ -54,7 +52,6 @@ pub enum SubscriptKind {
 /// A reference to an array, or to something that may be one.
 #[derive(Clone, Debug)]
 pub struct ArrayReference {
-    /// The array.
     pub array: ArrayKey,
     /// The array's name as spelt in this reference.
     pub spelling: String,

@@ -36,7 +36,6 @@ impl<'t> ValueContext<'t> {
         self.statement_context(self.flow.statements[position])
     }
 
-    /// Returns the context for the expressions of a statement.
     pub(super) fn statement_context(&self, statement: StatementId) -> ExpressionContext<'t> {
         ExpressionContext { tree: self.tree, resolved: self.resolved, statement }
     }

@@ -26,7 +26,6 @@ pub enum IndexAtom {
 }
 
 impl IndexAtom {
-    /// Returns the variable if the atom is one.
     fn variable(&self) -> Option<SymbolId> {
         match self {
             IndexAtom::Variable(symbol) => Some(*symbol),
@@ -108,7 +107,6 @@ impl Derivation {
 }
 
 impl Index {
-    /// Creates an index with a constant value.
     pub fn constant(value: i64) -> Self {
         Index { form: Affine::constant(value), ..Index::default() }
     }

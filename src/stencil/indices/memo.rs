@@ -18,7 +18,6 @@ type ScalarAtPosition = (FlowPosition, SymbolId);
 pub struct ScalarMemo {
     /// The values of each queried scalar.
     pub(super) values: RefCell<FxHashMap<ScalarAtPosition, Option<Rc<[Index]>>>>,
-    /// The queries in progress.
     pub(super) in_progress: RefCell<FxHashSet<ScalarAtPosition>>,
     /// For a loop, a variable and two positions: whether a path within one iteration connects the positions without
     /// certainly defining the variable.

@@ -19,7 +19,6 @@ use crate::{AnalysisDepth, StencilOptions, Stencils, rules, summarise};
 /// The options of `infer`.
 #[derive(Clone, Debug)]
 pub struct InferOptions {
-    /// The options that all stencil analyses share.
     pub stencils: StencilOptions,
     /// The marker of inserted comments: `=`, `!`, `>` or `<`.
     pub marker: char,

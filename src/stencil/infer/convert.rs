@@ -205,7 +205,6 @@ fn infer_computation(
     inferred
 }
 
-/// Adds an array to the line that has its specification.
 fn add_line(lines: &mut BTreeMap<String, (SpecificationDraft, Vec<String>)>, line: &SpecificationDraft, array: &str) {
     let (shared, variables) = lines.entry(line.head.clone()).or_insert_with(|| (line.clone(), Vec::new()));
     variables.push(array.to_owned());

@@ -54,7 +54,6 @@ pub(super) fn inclusions(tree: &Tree, inference: &Inference, covered: &CoveredAr
 /// The insertions for an included file.
 #[derive(Clone, Debug)]
 pub struct IncludedInsertions {
-    /// The path of the included file.
     pub path: PathBuf,
     /// The contents of the included file.
     pub bytes: Vec<u8>,

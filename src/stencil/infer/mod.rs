@@ -59,7 +59,6 @@ pub struct InferredComputation {
     /// The statement above which the comments are inserted: the root, or the opening of an enclosing construct on the
     /// same line.
     pub insertion_statement: StatementId,
-    /// The span of the root.
     pub span: Span,
     /// The enclosing unit, as `module::procedure`.
     pub unit: String,
@@ -95,7 +94,6 @@ impl InferredComputation {
 pub struct ListedRead {
     /// The array as spelt in its first read.
     pub variable: String,
-    /// The span of the array reference.
     pub span: Span,
     /// Each subscript, relative to the left side.
     pub indices: Vec<IndexRecord>,
@@ -106,7 +104,6 @@ pub struct ListedRead {
 pub struct BoundarySubscript {
     /// The array as spelt in the source.
     pub variable: String,
-    /// The span of the subscript.
     pub span: Span,
 }
 

@@ -26,7 +26,6 @@ pub struct ReportSelection {
 /// An array computation in the output of `infer`, with the details to show.
 #[derive(Clone, Copy, Debug)]
 pub struct ListedComputation<'i> {
-    /// The computation.
     pub computation: &'i InferredComputation,
     /// The details of the computation to show.
     pub selection: ReportSelection,

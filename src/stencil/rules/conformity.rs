@@ -5,7 +5,6 @@ use camfort_diagnostics::{Example, Level, Rule};
 
 use super::SPECIFIED_LOOP;
 
-/// The rule S010, `region-differs`.
 pub static REGION_DIFFERS: Rule = Rule {
     code: "S010",
     name: "region-differs",
@@ -45,7 +44,6 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// The rule S011, `missing-read-once`.
 pub static MISSING_READ_ONCE: Rule = Rule {
     code: "S011",
     name: "missing-read-once",
@@ -74,7 +72,6 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// The rule S012, `repeated-read`.
 pub static REPEATED_READ: Rule = Rule {
     code: "S012",
     name: "repeated-read",
@@ -102,7 +99,6 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// The rule S013, `kind-differs`.
 pub static KIND_DIFFERS: Rule = Rule {
     code: "S013",
     name: "kind-differs",
@@ -140,7 +136,6 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// The rule S014, `array-not-read`.
 pub static ARRAY_NOT_READ: Rule = Rule {
     code: "S014",
     name: "array-not-read",
@@ -166,7 +161,6 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// The rule S015, `not-specifiable`.
 pub static NOT_SPECIFIABLE: Rule = Rule {
     code: "S015",
     name: "not-specifiable",
@@ -202,7 +196,6 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// The rule S016, `undecided`.
 pub static UNDECIDED: Rule = Rule {
     code: "S016",
     name: "undecided",
@@ -221,7 +214,6 @@ simplified: `camfort-rs infer --report` shows the inferred form.
     ..Rule::DEFAULT
 };
 
-/// The rule S017, `old-spelling`.
 pub static OLD_SPELLING: Rule = Rule {
     code: "S017",
     name: "old-spelling",
@@ -261,7 +253,6 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// The rule S018, `not-checked`.
 pub static NOT_CHECKED: Rule = Rule {
     code: "S018",
     name: "not-checked",
@@ -312,7 +303,6 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// The rule S020, `missing-specification`.
 pub static MISSING_SPECIFICATION: Rule = Rule {
     code: "S020",
     name: "missing-specification",
@@ -335,7 +325,6 @@ nontrivial` reports only arrays whose specification would say more than `pointed
     ..Rule::DEFAULT
 };
 
-/// The rule S021, `overlong-specification`.
 pub static OVERLONG_SPECIFICATION: Rule = Rule {
     code: "S021",
     name: "overlong-specification",
@@ -374,7 +363,6 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// The rule S022, `misspelt-specification`.
 pub static MISSPELT_SPECIFICATION: Rule = Rule {
     code: "S022",
     name: "misspelt-specification",

@@ -4,7 +4,6 @@ use camfort_diagnostics::{Example, Level, Rule};
 
 use super::SPECIFIED_LOOP;
 
-/// The rule S024, `other-loop-variable`.
 pub static OTHER_LOOP_VARIABLE: Rule = Rule {
     code: "S024",
     name: "other-loop-variable",
@@ -50,7 +49,6 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// The rule S025, `fixed-index-differs`.
 pub static FIXED_INDEX_DIFFERS: Rule = Rule {
     code: "S025",
     name: "fixed-index-differs",
@@ -89,7 +87,6 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// The rule S026, `bound-not-tight`.
 pub static BOUND_NOT_TIGHT: Rule = Rule {
     code: "S026",
     name: "bound-not-tight",

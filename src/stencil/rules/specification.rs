@@ -4,7 +4,6 @@ use camfort_diagnostics::{Example, Level, Rule};
 
 use super::SPECIFIED_LOOP;
 
-/// The rule S001, `malformed-specification`.
 pub static MALFORMED_SPECIFICATION: Rule = Rule {
     code: "S001",
     name: "malformed-specification",
@@ -30,7 +29,6 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// The rule S002, `unknown-region-variable`.
 pub static UNKNOWN_REGION_VARIABLE: Rule = Rule {
     code: "S002",
     name: "unknown-region-variable",
@@ -69,7 +67,6 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// The rule S003, `region-variable-redefined`.
 pub static REGION_VARIABLE_REDEFINED: Rule = Rule {
     code: "S003",
     name: "region-variable-redefined",
@@ -109,7 +106,6 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// The rule S004, `unused-region-variable`.
 pub static UNUSED_REGION_VARIABLE: Rule = Rule {
     code: "S004",
     name: "unused-region-variable",
@@ -149,7 +145,6 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// The rule S005, `invalid-dimension`.
 pub static INVALID_DIMENSION: Rule = Rule {
     code: "S005",
     name: "invalid-dimension",
@@ -177,7 +172,6 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// The rule S006, `unattached-specification`.
 pub static UNATTACHED_SPECIFICATION: Rule = Rule {
     code: "S006",
     name: "unattached-specification",
@@ -205,7 +199,6 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// The rule S007, `duplicate-specification`.
 pub static DUPLICATE_SPECIFICATION: Rule = Rule {
     code: "S007",
     name: "duplicate-specification",
@@ -234,7 +227,6 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// The rule S008, `contradictory-specifications`.
 pub static CONTRADICTORY_SPECIFICATIONS: Rule = Rule {
     code: "S008",
     name: "contradictory-specifications",
@@ -266,7 +258,6 @@ end subroutine
     ..Rule::DEFAULT
 };
 
-/// The rule S009, `inactive-specification`.
 pub static INACTIVE_SPECIFICATION: Rule = Rule {
     code: "S009",
     name: "inactive-specification",

@@ -97,7 +97,6 @@ pub(super) const CONSTANT_FORMS: [ConstantForm; 7] = [
 /// The attributes of a region constant that have been parsed so far.
 #[derive(Default)]
 pub(super) struct Attributes {
-    /// The attributes that are present.
     pub present: BTreeSet<RegionAttribute>,
     /// The value of `dim`, and the offset of that number in the specification's text.
     pub dimension: Option<(usize, usize)>,

@@ -67,9 +67,7 @@ pub enum DenoteError {
     /// A dimension exceeds the rank (S005).
     #[error("Dimension {dimension} does not exist: the rank is {rank}")]
     InvalidDimension {
-        /// The dimension.
         dimension: usize,
-        /// The rank of the array.
         rank: usize,
         /// The offset in the text of the dimension number, or of the region variable whose declaration contains that
         /// number.

@@ -44,7 +44,6 @@ pub struct SyntaxError {
 pub struct OldSpelling {
     /// Offset of the word in the text.
     pub offset: usize,
-    /// The obsolete keyword.
     pub old: &'static str,
     /// The keyword that replaces it.
     pub new: &'static str,
@@ -53,7 +52,6 @@ pub struct OldSpelling {
 /// A successfully parsed specification.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ParsedSpecification {
-    /// The syntax tree.
     pub line: SpecificationLine,
     /// The obsolete keywords in the specification, in order.
     pub old_spellings: Vec<OldSpelling>,
@@ -211,7 +209,6 @@ impl SpecificationParser {
         ))
     }
 
-    /// variable = name { "%" name }
     fn variable<'a>(&self, input: Remaining<'a>) -> Parse<'a, SpelledName> {
         let (start, ()) = blanks(input)?;
         let (mut input, first) = expect(word, "a variable", start)?;

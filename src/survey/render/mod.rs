@@ -20,7 +20,6 @@ use super::places::FirstOccurrences;
 
 /// The output format of the survey.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[allow(missing_docs, reason = "the values of the option")]
 pub enum SurveyFormat {
     Full,
     Json,

@@ -310,7 +310,6 @@ impl TreeBuilder {
         self.innermost_construct()
     }
 
-    /// Returns the statement that opens a construct.
     fn opening(&self, construct: ConstructId) -> StatementId {
         self.tree.constructs[construct].headers.first().copied().unwrap_or_default()
     }

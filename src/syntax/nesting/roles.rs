@@ -30,7 +30,6 @@ pub(super) enum BlockRole {
     /// `module procedure name` or `procedure names`. In an interface block it lists procedures. Elsewhere it opens a
     /// separate module procedure.
     ProcedureNames {
-        /// Whether the statement begins with MODULE.
         has_module_keyword: bool,
     },
     /// PROGRAM, MODULE, SUBMODULE, BLOCK DATA.

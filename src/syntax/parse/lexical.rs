@@ -68,7 +68,6 @@ pub struct ParseContext<'a> {
     recent_names: Vec<Cell<Option<Name>>>,
     /// A cache of recent short names. The bytes of each name are packed into a `u64` for fast comparison.
     recent_short_names: Vec<Cell<ShortName>>,
-    /// Which statements are parsed.
     parsed_statements: ParsedStatements,
     /// The offset of the end of the current statement, in the cooked text.
     statement_end: Cell<u32>,

@@ -45,7 +45,6 @@ pub(crate) struct EffectTable<'p, 'f> {
 }
 
 impl<'p, 'f> EffectTable<'p, 'f> {
-    /// Creates an empty table.
     pub(crate) fn new(program: &'p LinkedProgram<'f>, slots: SlotTable<'f>) -> Self {
         EffectTable { program, slots, direct: FxHashMap::default(), transitive: FxHashMap::default(), depth: 0 }
     }

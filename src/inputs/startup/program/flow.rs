@@ -24,7 +24,6 @@ pub(crate) struct LoopBody {
 }
 
 impl LoopBody {
-    /// Returns whether a node belongs to the loop.
     pub(crate) fn contains(&self, node: CodeNodeId) -> bool {
         self.members.contains(&node)
     }
@@ -52,7 +51,6 @@ pub(crate) struct FlowTable {
 }
 
 impl FlowTable {
-    /// Returns the control-flow information of a procedure.
     pub(crate) fn flow(&mut self, program: &LinkedProgram<'_>, procedure: ProcedureNumber) -> Rc<ProcedureFlow> {
         if let Some(Some(flow)) = self.by_procedure.get(&procedure) {
             return Rc::clone(flow);

@@ -23,7 +23,6 @@ pub(crate) struct LinkedFile {
 }
 
 impl LinkedFile {
-    /// Lowers a file.
     pub(crate) fn new(view: &FileView<'_>, calls: &ProgramCalls, failures: &FailureOptions) -> Self {
         let code = lower_file(view, calls, failures);
         let mut externals = FxHashMap::default();
@@ -127,12 +126,10 @@ impl<'f> LinkedProgram<'f> {
             && self.procedures.iter().any(|(_, candidate)| is_replacement(candidate))
     }
 
-    /// Returns the number of procedures.
     pub(crate) fn procedure_count(&self) -> usize {
         self.procedures.len()
     }
 
-    /// Returns the code of a procedure.
     pub(crate) fn code(&self, procedure: ProcedureNumber) -> &'f ProcedureCode {
         self.procedures[procedure].1
     }

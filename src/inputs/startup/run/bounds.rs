@@ -89,7 +89,6 @@ impl SymbolicExecutor<'_, '_> {
         }
     }
 
-    /// Executes the allocation of an array.
     pub(super) fn allocate(
         &mut self,
         state: &mut PathState,

@@ -208,7 +208,6 @@ impl SymbolicExecutor<'_, '_> {
         }
     }
 
-    /// Executes an assignment.
     pub(super) fn assign(&mut self, state: &mut PathState, target: &DataExpression, expression: &DataExpression) {
         let value = self.evaluate(state, expression);
         let to = base_variable(target).and_then(|variable| self.declaration(variable).variable.data_type);

@@ -23,7 +23,6 @@ pub(crate) struct ReachedFailure {
     pub location: String,
     /// The message that the program prints.
     pub message: String,
-    /// The kind of failure.
     pub consequence: Consequence,
     /// The condition under which the program may already have ended or executed unknown code.
     pub doubt_condition: SymbolicValue,
@@ -111,7 +110,6 @@ pub(crate) struct SymbolicExecutor<'p, 'f> {
 }
 
 impl<'p, 'f> SymbolicExecutor<'p, 'f> {
-    /// Prepares the symbolic execution of the program that consists of the given procedures.
     pub(crate) fn new(
         program: &'p LinkedProgram<'f>,
         procedures: &[ProcedureNumber],

@@ -18,7 +18,6 @@ const PAGE_SLOTS: usize = 64;
 /// The role of a test on a path.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum LiteralRole {
-    /// An ordinary test.
     Test,
     /// A test that usually holds, such as that a loop runs or that a procedure does not return early.
     Likely,
@@ -27,9 +26,7 @@ pub(crate) enum LiteralRole {
 /// A branch condition that holds on an execution path.
 #[derive(Clone, Debug)]
 pub(crate) struct PathLiteral {
-    /// The condition that holds on the path.
     pub condition: SymbolicValue,
-    /// The role of the test.
     pub role: LiteralRole,
     /// The depth of the call stack when the test was executed.
     pub depth: usize,
@@ -129,10 +126,8 @@ impl PathState {
 
 /// The context that supplies symbolic values when two execution paths are merged.
 pub(super) trait MergeContext {
-    /// Returns the builder that creates symbolic values.
     fn builder(&mut self) -> &mut ValueBuilder;
 
-    /// Returns the initial value of a storage slot.
     fn initial_value(&mut self, slot: SlotNumber) -> SymbolicValue;
 }
 

@@ -10,7 +10,6 @@ use crate::expression::{DataExpression, DataOperator, Value};
 use crate::startup::conditions::{ExecutedRead, InputVariable};
 use crate::startup::values::{SymbolicValue, ValueOperation};
 
-/// The unit number of standard input.
 const STANDARD_INPUT: i128 = 5;
 
 impl<'f> SymbolicExecutor<'_, 'f> {
@@ -20,7 +19,6 @@ impl<'f> SymbolicExecutor<'_, 'f> {
         *self.file_numbers.entry(name).or_insert(next)
     }
 
-    /// Executes an OPEN.
     pub(super) fn open(&mut self, state: &mut PathState, open: &OpenStatement) {
         self.forget_variables(state, open.new_unit.as_slice(), false);
         let Some(unit) = open.unit.clone().or(open.new_unit.map(DataExpression::Variable)) else { return };

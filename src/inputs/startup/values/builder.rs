@@ -50,18 +50,15 @@ impl Default for ValueBuilder {
 }
 
 impl ValueBuilder {
-    /// Returns a new unknown value.
     pub(crate) fn unknown(&mut self) -> SymbolicValue {
         self.unknown_count = (self.unknown_count + 1) % (SymbolicValue::FIRST_UNKNOWN - 1);
         SymbolicValue(SymbolicValue::FIRST_UNKNOWN + self.unknown_count)
     }
 
-    /// Returns a scalar constant.
     pub(crate) fn scalar(&mut self, value: Value) -> SymbolicValue {
         self.constant(Data::Scalar(Some(value)))
     }
 
-    /// Returns an integer constant.
     pub(crate) fn integer(&mut self, value: i128) -> SymbolicValue {
         self.scalar(Value::Integer(value))
     }
@@ -126,7 +123,6 @@ impl ValueBuilder {
         self.influence(value).can_evaluate_to[1]
     }
 
-    /// Returns the value of an integer constant.
     pub(crate) fn as_integer(&self, value: SymbolicValue) -> Option<i128> {
         if let Data::Scalar(Some(Value::Integer(value))) = self.graph.constant(value)? { Some(*value) } else { None }
     }
@@ -146,7 +142,6 @@ impl ValueBuilder {
         self.operation(ValueOperation::Function(index as u32), arguments)
     }
 
-    /// Returns the symbolic value for a binary operation.
     pub(crate) fn binary(
         &mut self,
         operator: DataOperator,
@@ -165,7 +160,6 @@ impl ValueBuilder {
         self.operation(ValueOperation::Binary(operator), vec![left, right])
     }
 
-    /// Returns the negation of a condition.
     pub(crate) fn not(&mut self, condition: SymbolicValue) -> SymbolicValue {
         self.negated_operand(condition).unwrap_or_else(|| self.operation(ValueOperation::Not, vec![condition]))
     }
@@ -175,7 +169,6 @@ impl ValueBuilder {
         if let (ValueOperation::Not, &[operand]) = self.graph.parts(condition)? { Some(operand) } else { None }
     }
 
-    /// Returns the conjunction of two conditions.
     pub(crate) fn and(&mut self, left: SymbolicValue, right: SymbolicValue) -> SymbolicValue {
         self.connective(ValueOperation::And, SymbolicValue::FALSE, [left, right])
     }
@@ -185,7 +178,6 @@ impl ValueBuilder {
         conditions.into_iter().fold(SymbolicValue::TRUE, |conjunction, condition| self.and(conjunction, condition))
     }
 
-    /// Returns the disjunction of two conditions.
     pub(crate) fn or(&mut self, left: SymbolicValue, right: SymbolicValue) -> SymbolicValue {
         self.connective(ValueOperation::Or, SymbolicValue::TRUE, [left, right])
     }

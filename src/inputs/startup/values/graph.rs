@@ -11,9 +11,7 @@ use crate::expression::{DataOperator, DataType};
 pub(crate) struct SymbolicValue(pub(super) u32);
 
 impl SymbolicValue {
-    /// The constant `.false.`.
     pub(crate) const FALSE: Self = SymbolicValue(0);
-    /// The constant `.true.`.
     pub(crate) const TRUE: Self = SymbolicValue(1);
     /// An omitted bound of a section, or the bounds of an array that is not allocated.
     pub(crate) const OMITTED: Self = SymbolicValue(2);
@@ -39,7 +37,6 @@ pub(crate) enum ValueOperation {
     GroupFound(u32),
     /// The second operand if the first is true, and otherwise the third.
     Choice,
-    /// `.not.`
     Not,
     /// `.and.` of two operands.
     And,
@@ -53,7 +50,6 @@ pub(crate) enum ValueOperation {
     Function(u32),
     /// The conversion in an assignment to a variable of this type.
     Convert(DataType),
-    /// An array constructor.
     Array,
     /// A substring. The operands are the string, the first position and the last position, which may be omitted.
     Substring,
@@ -70,7 +66,6 @@ pub(crate) enum ValueOperation {
 /// An operation with its operands.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub(crate) struct ValueNode {
-    /// The operation.
     pub operation: ValueOperation,
     /// The operands, which are earlier nodes or unknown.
     pub operands: Vec<SymbolicValue>,
@@ -96,7 +91,6 @@ impl ValueGraph {
         self.constants.get(index as usize)
     }
 
-    /// Returns the name of an intrinsic function.
     pub(crate) fn function_name(&self, index: u32) -> &str {
         &self.functions[index as usize]
     }

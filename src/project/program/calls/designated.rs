@@ -23,7 +23,6 @@ impl<'t> DesignatedCalls<'t> {
         DesignatedCalls { procedures, sites }
     }
 
-    /// Returns the call sites of a statement.
     pub(super) fn sites(&self, statement: StatementId) -> &[DesignatedSite<'t>] {
         let rest = &self.sites[self.sites.partition_point(|(site, _)| site.statement < statement)..];
         &rest[..rest.iter().take_while(|(site, _)| site.statement == statement).count()]

@@ -419,7 +419,6 @@ fn passes_operand(overload: &Overload<'_>, position: usize) -> bool {
     }
 }
 
-/// Returns a designator as an expression.
 fn designator(reference: Reference) -> Expression {
     let (first, last) = (reference.parts[0].name.span, &reference.parts[reference.parts.len() - 1]);
     let end = last.all_lists().last().map_or(last.name.span, |list| list.span).end;

@@ -55,7 +55,6 @@ impl<'t> FileCalls<'t> {
         FileCalls { sites, ..calls }
     }
 
-    /// Returns the external procedures of the project.
     pub fn externals(&self) -> &'t ExternalProcedures {
         &self.program.externals
     }

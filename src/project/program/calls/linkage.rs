@@ -30,7 +30,6 @@ impl FileLinkage {
 /// The external procedures of a program and the targets of its procedure variables. The default value is empty.
 #[derive(Debug, Default)]
 pub struct ProgramCalls {
-    /// The external procedures.
     pub externals: ExternalProcedures,
     pub(super) indirect_targets: IndirectTargets,
 }

@@ -55,7 +55,6 @@ pub struct SiteArgument<'t> {
 }
 
 impl SiteArgument<'_> {
-    /// Returns the expression that is passed.
     pub fn expression(&self) -> Option<&Expression> {
         self.value.as_deref()
     }
@@ -69,11 +68,8 @@ impl SiteArgument<'_> {
 /// One call in a statement.
 #[derive(Clone, Debug)]
 pub struct CallSite<'t> {
-    /// The statement that contains the call.
     pub statement: StatementId,
-    /// The way in which the procedure is named.
     pub form: CallForm,
-    /// Whether the procedure is a function.
     pub is_function: bool,
     /// The call as it is written; `None` for an operation or an assignment.
     pub reference: Option<&'t Reference>,

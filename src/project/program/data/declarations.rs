@@ -10,7 +10,6 @@ use super::naming::{DataClass, component_name, data_class};
 use super::record::{DataDeclaration, DataLine, InitialData};
 use crate::program::scan::{FileScan, data_values, is_null};
 
-/// Returns the line of a statement.
 pub(super) fn line_of(tree: &Tree, id: StatementId) -> DataLine {
     let texts = &tree.source.texts;
     let (path, start, _) = texts.locate(tree.statements[id].span);

@@ -31,7 +31,6 @@ impl fmt::Display for FactOrigin {
 /// A fact about one size (integer scalar) or deferred array (ALLOCATABLE or POINTER array).
 #[derive(Clone, Debug, Hash)]
 pub struct DataFact {
-    /// The content of the fact.
     pub kind: DataFactKind,
     /// The first statement that sets the variable or component, or its declaration if no statement sets it.
     pub origin: FactOrigin,
@@ -54,7 +53,6 @@ pub enum DataFactKind {
 /// The extent that an assumed-shape dummy argument has, or the value that a scalar has, in every call of its procedure.
 #[derive(Clone, Debug, Hash)]
 pub struct CallerFact {
-    /// The name of the dummy argument.
     pub dummy: String,
     /// The dimension, from 0, or `None` for the value of a scalar.
     pub dimension: Option<usize>,

@@ -10,7 +10,6 @@ use serde::{Deserialize, Serialize};
 /// The position of a statement in the control structure of its procedure. All numbers are statement indices.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub(super) struct ControlPosition {
-    /// The index of the statement.
     pub index: u32,
     /// The outermost loop around the statement.
     outermost_loop: Option<Range<u32>>,
@@ -74,7 +73,6 @@ impl<'t> ControlPositions<'t> {
         ControlPositions { tree, jump_ranges }
     }
 
-    /// Returns the position of a statement.
     pub(super) fn position(&self, id: StatementId) -> ControlPosition {
         let (tree, index) = (self.tree, id.raw());
         let jumps = tree.unit_of[id].and_then(|unit| self.jump_ranges.get(&unit));

@@ -56,7 +56,6 @@ impl<'t> SumEvaluator<'t> {
         evaluator
     }
 
-    /// Returns the context of the expressions of a statement.
     pub(super) fn context(&self, statement: StatementId) -> ExpressionContext<'t> {
         ExpressionContext { tree: self.tree, resolved: self.resolved, statement }
     }

@@ -50,7 +50,6 @@ impl<'t> ScannedText<'t> {
         }
     }
 
-    /// Returns the callee with the given id.
     pub(crate) fn callee(&self, id: CalleeId) -> &CalleeName {
         &self.callees[id.index()]
     }
@@ -105,7 +104,6 @@ impl<'t> FileScan<'t> {
         self.units.binary_search(&self.tree.unit_of[statement]?).ok()
     }
 
-    /// Returns whether a name is PRIVATE in a module of this file.
     pub(crate) fn is_private(&self, module: Name, name: Name) -> bool {
         let module = self.modules.iter().find(|summary| summary.name == self.tree.names.text(module));
         module.is_some_and(|module| !module.access.is_public(self.tree.names.text(name)))

@@ -8,7 +8,6 @@ use serde::Deserialize;
 
 use super::command_line::{CompilerOptions, split_command};
 
-/// The file name of a compilation database.
 const FILE_NAME: &str = "compile_commands.json";
 
 #[derive(Deserialize)]

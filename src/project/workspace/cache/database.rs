@@ -115,7 +115,6 @@ impl Database {
         Ok(remove_file(&directory.join(FILE_NAME))? + remove_file(&directory.join(JOURNAL_NAME))?)
     }
 
-    /// Returns the value that is stored under a key.
     pub(super) fn get(&self, key: u128) -> Result<Option<StoredValue>, DatabaseError> {
         let value = self.connection.prepare_cached(SELECT)?.query_row([key.to_be_bytes()], |row| {
             Ok(StoredValue { bytes: row.get(0)?, needs_renewal: row.get::<_, i64>(1)? > self.max_bytes / 2 })

@@ -19,7 +19,6 @@ use crate::workspace::roots::SourceRoots;
 /// The state of a file that could be read.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 struct FileState {
-    /// The hash of the file's text.
     text_digest: u128,
     /// A hash of the path to which symbolic links lead, and of whether the file may be included.
     location_digest: u128,

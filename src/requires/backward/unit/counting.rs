@@ -13,11 +13,8 @@ use crate::backward::linear::Linear;
 /// A counted DO loop: `do i = first, last, step`.
 #[derive(Clone, Debug)]
 pub(crate) struct CountedLoop {
-    /// The DO statement.
     pub statement: StatementId,
-    /// The loop variable.
     pub variable: Formula,
-    /// The name of the loop variable.
     pub name: String,
     /// The first value, last value and step, as evaluated at the start of the loop.
     pub range: [Formula; 3],

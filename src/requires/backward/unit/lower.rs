@@ -59,7 +59,6 @@ pub(crate) struct ExpressionLowering<'u> {
 }
 
 impl<'u> ExpressionLowering<'u> {
-    /// Creates the translator of one unit's expressions.
     pub(crate) fn new(
         variables: &'u UnitVariables<'u>,
         unknowns: &'u UnknownValues<'u>,
@@ -180,7 +179,6 @@ impl<'u> ExpressionLowering<'u> {
         Some(result)
     }
 
-    /// Lowers a reference of a statement.
     pub(crate) fn reference(&self, statement: StatementId, reference: &Reference) -> Option<Formula> {
         self.reference_at_depth(statement, reference, 0)
     }
@@ -330,7 +328,6 @@ impl<'u> ExpressionLowering<'u> {
         list.items.iter().map(subscript).collect()
     }
 
-    /// Lowers a reference to an intrinsic function.
     fn intrinsic(&self, statement: StatementId, reference: &Reference, depth: u8) -> Option<Formula> {
         let [part] = reference.parts.as_slice() else { return None };
         let [list] = part.lists.as_slice() else { return None };
@@ -480,7 +477,6 @@ impl<'u> ExpressionLowering<'u> {
     }
 }
 
-/// Lowers a binary operation.
 fn binary(operator: BinaryOperator, left: Formula, right: Formula) -> Option<Formula> {
     let compare =
         |relation: RelationalOperator, left: Formula, right: Formula| Some(build::compare(relation, left, right));

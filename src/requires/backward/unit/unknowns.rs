@@ -22,18 +22,15 @@ pub(crate) struct UnknownValues<'t> {
 }
 
 impl<'t> UnknownValues<'t> {
-    /// Creates the factory for one unit of a syntax tree.
     pub(crate) fn new(tree: &'t Tree) -> Self {
         UnknownValues { tree, count: Cell::new(0), locations: RefCell::default() }
     }
 
-    /// Returns the location of a span.
     pub(crate) fn location(&self, span: Span) -> SourceLocation {
         let (path, start, _) = self.tree.source.texts.locate(span);
         SourceLocation { file: Arc::from(path), line: start.line, column: start.column }
     }
 
-    /// Returns the location of a statement.
     pub(crate) fn location_of(&self, statement: StatementId) -> SourceLocation {
         let new = || self.location(self.tree.statements[statement].span);
         self.locations.borrow_mut().entry(statement).or_insert_with(new).clone()

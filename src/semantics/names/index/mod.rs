@@ -144,7 +144,6 @@ impl LookupResult<'_> {
 pub(super) enum NameSource<'a> {
     /// A module of the project.
     Module {
-        /// The module's id.
         id: u32,
         /// The symbol with the requested name that the module itself declares, if any.
         own_symbol: Option<&'a ModuleSymbol>,
@@ -288,7 +287,6 @@ impl ModuleIndex {
         outcome.break_value()
     }
 
-    /// Returns a derived type of a module.
     pub(super) fn derived_type(&self, id: TypeId) -> Option<&DerivedTypeTable> {
         let table = match id.raw().checked_sub(self.top_layer.first_type) {
             Some(position) => self.top_layer.types.get(position as usize),
@@ -319,7 +317,6 @@ impl ModuleIndex {
         layers.into_iter().flatten().find_map(|layer| layer.external_functions.get(name))
     }
 
-    /// Returns the name and file of a module.
     pub(super) fn module_name_and_file(&self, id: u32) -> Option<(&str, &Path)> {
         self.view().module(id).map(|entry| (entry.name.as_str(), entry.file.as_path()))
     }

@@ -171,7 +171,6 @@ impl<'a, 't> ControlState<'a, 't> {
         self.loops.push(AccessLoop { header, last, parent, counter, guard: self.guard.clone(), is_left_early });
     }
 
-    /// Returns the number of open constructs.
     pub(super) fn depth(&self) -> usize {
         self.frames.len()
     }

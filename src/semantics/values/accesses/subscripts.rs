@@ -21,7 +21,6 @@ pub(super) struct AccessRecorder<'t> {
 }
 
 impl<'t> AccessRecorder<'t> {
-    /// Returns a recorder without accesses.
     pub(super) fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
         AccessRecorder { tree, resolved, accesses: Vec::new(), bounds: FxHashMap::default() }
     }

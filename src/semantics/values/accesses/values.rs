@@ -136,7 +136,6 @@ impl<'a, 't> ScalarState<'a, 't> {
         }
     }
 
-    /// Gives a value to a variable.
     pub(super) fn set(&mut self, storage: ChangedStorage, value: KnownValue) {
         let replaced = self.current_versions.insert(storage, self.versions.len()).unwrap_or(0);
         self.versions.push((self.scope, value));

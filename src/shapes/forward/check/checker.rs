@@ -21,7 +21,6 @@ pub struct ObligationChecker<'u> {
 }
 
 impl SymbolicUnit<'_> {
-    /// Returns the checker for the obligations of this unit.
     pub fn checker(&mut self) -> ObligationChecker<'_> {
         let SymbolicUnit { store, solver, facts, entry_values: entry, exits, .. } = self;
         ObligationChecker { store, solver, facts, entry_values: entry, exits }

@@ -32,7 +32,6 @@ pub enum Verdict {
 /// An equality that a statement requires between two extents of an array, or between an extent and 1.
 #[derive(Clone, Debug)]
 pub struct Equality {
-    /// The name of the array.
     pub array: String,
     /// The first extent: its dimension, counted from 1, and its value.
     pub left: (usize, Term),
@@ -44,7 +43,6 @@ pub struct Equality {
 }
 
 impl Equality {
-    /// Returns the equality as a condition.
     pub fn condition(&self) -> Condition {
         let right_extent = self.right.as_ref().map_or_else(|| constant(1), |(_, term)| term.clone());
         differ_by_at_most(&self.left.1, &right_extent, self.slack).unwrap_or(Condition::False)
@@ -63,13 +61,9 @@ pub(super) fn differ_by_at_most(left: &Term, right: &Term, slack: i64) -> Option
 /// A statement with its obligations and their verdict.
 #[derive(Clone, Debug)]
 pub struct CheckedStatement {
-    /// The statement.
     pub statement: StatementId,
-    /// The enclosing loops.
     pub enclosing_loops: Vec<LoopRegionId>,
-    /// The path condition.
     pub path_condition: Condition,
-    /// All the statement's obligations.
     pub obligations: Vec<Obligation>,
     /// The indices of the obligations that do not always hold.
     pub unproved: Vec<usize>,
@@ -77,7 +71,6 @@ pub struct CheckedStatement {
     pub unproved_conditions: Vec<Condition>,
     /// The statement's valid but probably unintended behaviours that certainly occur.
     pub anomalies: Vec<Anomaly>,
-    /// The verdict.
     pub verdict: Verdict,
     /// The obligations of earlier statements on which the verdict rests. The fault may lie in any of them.
     pub earlier_obligations: Vec<FactOrigin>,

@@ -13,7 +13,6 @@ use crate::forward::summary::{ProcedureSummary, SharedChanges};
 
 /// A call site with the summaries of its procedures.
 pub struct ProcedureCall<'t> {
-    /// The call site.
     pub site: &'t CallSite<'t>,
     /// The procedures that the call may invoke; `None` stands for a procedure without a summary.
     pub callees: Vec<Option<Arc<ProcedureSummary>>>,

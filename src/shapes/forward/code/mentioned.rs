@@ -23,7 +23,6 @@ pub struct KeyRange {
 }
 
 impl KeyRange {
-    /// Returns the keys in order.
     pub fn ids(self) -> impl Iterator<Item = KeyId> {
         (self.start..self.end).map(KeyId::new)
     }

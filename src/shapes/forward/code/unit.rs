@@ -18,9 +18,7 @@ use crate::forward::summary::Callees;
 
 /// The inputs for the analysis of a unit.
 pub struct UnitParts<'t> {
-    /// The syntax tree of the file.
     pub tree: &'t Tree,
-    /// The resolved names of the file.
     pub resolved: &'t Resolved,
     /// The control flow and data flow of the unit.
     pub flow: &'t UnitFlow,
@@ -38,9 +36,7 @@ pub struct UnitParts<'t> {
 
 /// The code of a unit: its statements, variables and calls. It does not change during symbolic execution.
 pub struct UnitCode<'t> {
-    /// The syntax tree of the file.
     pub tree: &'t Tree,
-    /// The resolved names of the file.
     pub resolved: &'t Resolved,
     /// The control flow and data flow of the unit.
     pub flow: &'t UnitFlow,
@@ -70,7 +66,6 @@ pub struct UnitCode<'t> {
 
 /// A variable that the unit mentions and that other procedures may change.
 pub struct SharedVariable {
-    /// The variable's symbol.
     pub symbol: SymbolId,
     /// The keys of the variable and of its components.
     pub parts: KeyRange,
@@ -127,7 +122,6 @@ impl<'t> UnitCode<'t> {
         code
     }
 
-    /// Returns the calls of a statement.
     pub fn calls(&self, id: StatementId) -> &StatementCalls<'t> {
         self.calls.get(&id).unwrap_or(&self.no_calls)
     }

@@ -101,7 +101,6 @@ impl<'t> AppliedFacts<'t> {
 /// A fact that the configuration states and that a unit contradicts.
 #[derive(Clone, Debug)]
 pub struct FactContradiction<'t> {
-    /// The fact.
     pub fact: &'t StatedFact,
     /// Whether the unit's assignments make the fact false. Otherwise the fact is already false on entry.
     pub is_assigned: bool,

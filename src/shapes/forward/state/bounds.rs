@@ -8,7 +8,6 @@ use serde::{Deserialize, Serialize};
 /// The bounds of one dimension of an array.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct DimensionBounds {
-    /// The lower bound.
     pub lower: Term,
     /// The declared upper bound, or `None` for the last dimension of an assumed-size array.
     pub upper: Option<Term>,
@@ -26,7 +25,6 @@ impl DimensionBounds {
 /// The dimensions of an array.
 pub type Dimensions = Rc<[DimensionBounds]>;
 
-/// Creates a dimension with these bounds.
 pub fn explicit_dimension(lower: Term, upper: Term) -> Option<DimensionBounds> {
     let extent = extent_between(&lower, &upper)?;
     Some(DimensionBounds { lower, upper: Some(upper), extent: Some(extent) })
@@ -37,7 +35,6 @@ pub fn extent_between(lower: &Term, upper: &Term) -> Option<Term> {
     maximum(vec![constant(0), difference(upper, lower)?.checked_add_constant(1)?])
 }
 
-/// Creates a dimension from a lower bound and an extent.
 pub fn from_extent(lower: Term, extent: Term) -> Option<DimensionBounds> {
     let upper = sum(&lower, &extent)?.checked_add_constant(-1)?;
     Some(DimensionBounds { lower, upper: Some(upper), extent: Some(extent) })

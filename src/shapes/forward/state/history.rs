@@ -137,7 +137,6 @@ impl<'t> StateHistory<'t> {
         self.ids.get(key).is_some_and(|id| self.ranks.contains_key(id))
     }
 
-    /// Sets the value of a scalar.
     pub(crate) fn set_scalar(&mut self, state: &mut SymbolicState, key: &ArrayKey, value: Term) {
         state.values.set(self.id(key), self.values.changes.push(Change::Assigned(value)));
     }

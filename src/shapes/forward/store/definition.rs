@@ -48,7 +48,6 @@ fn is_exclusive(conditions: &[Condition]) -> bool {
         .all(|(index, left)| conditions[index + 1..].iter().all(|right| excludes(left, right) || excludes(right, left)))
 }
 
-/// Returns the variables of a condition that are Boolean.
 pub fn boolean_variables(condition: &Condition) -> Vec<SymbolicVariable> {
     match condition {
         Condition::Logical(variable, _) => vec![*variable],

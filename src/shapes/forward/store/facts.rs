@@ -26,7 +26,6 @@ pub struct Facts {
 
 /// A fact with its symbolic variables.
 pub(super) struct Fact {
-    /// The condition that holds.
     pub condition: Condition,
     /// The fact's variables, sorted.
     pub variables: Vec<SymbolicVariable>,

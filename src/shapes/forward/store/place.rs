@@ -28,7 +28,6 @@ pub enum VariableOrigin {
     Entry(Arc<EntryValue>),
     /// The value of an array element on entry. It is not exported to callers.
     Element,
-    /// A loop counter.
     Counter,
     /// A value that is merged at a join or changed by a loop.
     Joined,
@@ -42,7 +41,6 @@ pub enum VariableOrigin {
 /// A value on entry to a unit, described so that a caller can map it to a value of its own.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct EntryValue {
-    /// The variable.
     pub root: EntryVariable,
     /// The components that follow the variable's name.
     pub components: Vec<String>,
@@ -64,7 +62,6 @@ pub enum EntryVariable {
 /// A property of a variable.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum Aspect {
-    /// The variable's value.
     Value,
     /// The extent of the dimension with this zero-based index.
     Extent(usize),
@@ -81,7 +78,6 @@ pub enum Aspect {
 pub struct VariableTable(Vec<VariableInfo>);
 
 impl VariableTable {
-    /// Adds a variable.
     pub fn add(&mut self, info: VariableInfo) -> SymbolicVariable {
         self.0.push(info);
         SymbolicVariable((self.0.len() - 1) as u32)
@@ -92,7 +88,6 @@ impl VariableTable {
         SymbolicVariable(self.0.len() as u32)
     }
 
-    /// Returns the description of a variable.
     pub fn info(&self, variable: SymbolicVariable) -> &VariableInfo {
         &self.0[variable.0 as usize]
     }

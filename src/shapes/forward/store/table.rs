@@ -11,9 +11,7 @@ use crate::forward::region::{LoopRegion, LoopRegionId, LoopRegions, Replacements
 
 /// The symbolic variables of a unit and their definitions. The store does not refer to the unit's syntax.
 pub struct ValueStore {
-    /// The symbolic variables.
     pub variables: VariableTable,
-    /// The loops.
     pub regions: LoopRegions,
     /// The symbolic variables whose definitions have not been built yet.
     pub(super) deferred_definitions: FxHashMap<SymbolicVariable, DeferredDefinition>,

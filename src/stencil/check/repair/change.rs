@@ -59,7 +59,6 @@ pub(crate) struct Change {
     pub site: ChangeSite,
     /// The span of the source text that is replaced.
     pub span: Span,
-    /// The new text.
     pub replacement: String,
     /// The texts of the reference's subscripts before and after the change. Both lists are empty if the subscripts do
     /// not change.

@@ -15,7 +15,6 @@ use crate::spec::Approximation;
 /// The reads that agree with an exact specification, in statements without findings.
 #[derive(Default)]
 pub(crate) struct ConfirmedReads {
-    /// The spans of the confirmed references.
     pub references: BTreeSet<Span>,
     /// The lower-case names of the scalars that the confirmed references use as subscripts, each with its program unit.
     pub subscript_scalars: BTreeSet<(UnitId, String)>,

@@ -85,7 +85,6 @@ impl<'j, 's> Repairs<'j, 's> {
         Repairs { checked, candidates }
     }
 
-    /// Returns the indices of the statement's findings.
     pub(super) fn finding_indices(&self) -> impl Iterator<Item = usize> {
         self.checked.groups.iter().filter_map(|group| group.finding)
     }

@@ -47,7 +47,6 @@ pub(crate) struct CheckedGroup<'s> {
 /// An array computation with all the claims that its specifications make.
 #[derive(Clone, Debug)]
 pub(crate) struct CheckedStatement<'s> {
-    /// The computation.
     pub computation: &'s Computation,
     /// The claims, grouped by array.
     pub groups: Vec<CheckedGroup<'s>>,
@@ -71,7 +70,6 @@ impl<'s> CheckedStatement<'s> {
         }
     }
 
-    /// Returns the reads of all arrays.
     pub(crate) fn all_reads(&self) -> impl Iterator<Item = &'s ClassifiedRead> {
         (0..self.computation.arrays.len()).flat_map(|index| self.reads(ArrayId::Read(index)))
     }

@@ -30,7 +30,6 @@ pub struct Interpretations {
 }
 
 impl Interpretations {
-    /// Returns the rank of the array.
     pub fn rank(&self) -> usize {
         self.reads[0].coordinates.len()
     }

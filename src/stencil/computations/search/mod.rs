@@ -104,7 +104,6 @@ struct StatementReads {
 }
 
 impl<'a, 't> FlowSearch<'a, 't> {
-    /// Creates the search for one program unit.
     pub(super) fn new(unit: &'a UnitContext<'t>) -> Self {
         let flow = unit.values.flow;
         let nodes = Nodes::new(unit);
@@ -448,7 +447,6 @@ impl<'a, 't> FlowSearch<'a, 't> {
         if self.is_unknown_call(node) { Some(Rc::default()) } else { self.reaching_definitions(node) }
     }
 
-    /// Returns whether a node is a call with unknown reads.
     fn is_unknown_call(&mut self, node: FlowNodeId) -> bool {
         self.nodes.position_of_statement(node).is_none() && self.statement_reads(node).unknown_call.is_some()
     }

@@ -25,7 +25,6 @@ pub(super) enum FlowNode {
 }
 
 impl FlowNode {
-    /// Returns the position of the statement.
     pub(super) fn position(self) -> FlowPosition {
         match self {
             FlowNode::Statement(position)
@@ -46,7 +45,6 @@ pub(super) struct Nodes {
 }
 
 impl Nodes {
-    /// Creates the nodes of a unit.
     pub(super) fn new(unit: &UnitContext<'_>) -> Self {
         let (statements, effects) = (unit.values.flow.statements.len(), &unit.values.flow.effects);
         let mut call_definitions = Vec::new();
@@ -71,7 +69,6 @@ impl Nodes {
         Nodes { statement_count: statements, call_results: call_definitions, returned_values: Vec::new() }
     }
 
-    /// Returns the number of nodes.
     pub(super) fn count(&self) -> usize {
         self.statement_count + self.call_results.len() + self.returned_values.len()
     }
@@ -89,7 +86,6 @@ impl Nodes {
         }
     }
 
-    /// Returns the node of the statement at a position.
     pub(super) fn statement(&self, position: FlowPosition) -> FlowNodeId {
         FlowNodeId::from_raw(position.raw())
     }

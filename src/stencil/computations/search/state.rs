@@ -41,7 +41,6 @@ pub(super) struct SearchState {
     defined_at: IndexVec<VariableId, Option<usize>>,
     /// The iteration distances at which each node was visited.
     pub(super) visits: IndexVec<FlowNodeId, SmallVec<[Visit; 1]>>,
-    /// The nodes that were visited.
     visited_nodes: Vec<FlowNodeId>,
     /// The visited calls with unknown reads.
     pub(super) unknown_calls: Vec<FlowNodeId>,

@@ -268,7 +268,6 @@ impl<'a, 't> AllPaths<'a, 't> {
         visited_nodes
     }
 
-    /// Returns the definitions that reach a node.
     fn reaching(&mut self, node: FlowNodeId) -> Rc<Inflow> {
         let flow_node = self.nodes.get(node);
         let input_scalars = self.known_call_reads(node).map(|call_reads| call_reads.input_scalars);
@@ -284,7 +283,6 @@ impl<'a, 't> AllPaths<'a, 't> {
         Rc::clone(self.reaching.entry(node).or_insert_with(find))
     }
 
-    /// Returns the reads of a node that is a call with known reads.
     fn known_call_reads(&self, node: FlowNodeId) -> Option<CallReads> {
         let FlowNode::CallResult(position, variable) = self.nodes.get(node) else { return None };
         SubroutineCall::at_position(self.unit, position, variable)?.reads_flowing_into(variable)
