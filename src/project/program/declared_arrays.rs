@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use camfort_semantics::names::{Resolved, ScopeKind, SymbolId};
+use camfort_semantics::names::{Resolved, ScopeKind, SymbolId, SymbolType};
 use camfort_syntax::{ArraySpec, DimensionSpec, NamedGroup, StatementId, StatementKind, Tree, UnitId};
 use rustc_hash::FxHashMap;
 
@@ -44,8 +44,7 @@ impl<'t> DeclaredArrays<'t> {
             for &member in &members {
                 let variable = resolved.symbol(member);
                 // After an array or a member of another type, the storage offset is unknown.
-                let has_default_size =
-                    |type_: camfort_semantics::names::SymbolType| type_.kind.is_none() && type_.length.is_none();
+                let has_default_size = |type_: SymbolType| type_.kind.is_none() && type_.length.is_none();
                 let type_ = variable.type_.filter(|type_| variable.shape.is_none() && has_default_size(*type_));
                 let Some(bytes) = type_.and_then(|type_| type_.bytes()) else { break };
                 arrays.common_names.insert(member, format!("/{block}/{offset}"));

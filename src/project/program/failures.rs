@@ -66,7 +66,7 @@ pub struct FailureOptions {
 }
 
 impl FailureOptions {
-    /// Returns the entry of `fatal` for a lower-case procedure name.
+    /// Returns the entry of `fatal_procedures` for a lower-case procedure name.
     pub fn fatal_procedure(&self, name: &str) -> Option<&FatalProcedure> {
         self.fatal_procedures.iter().find(|fatal| fatal.name == name)
     }
@@ -132,11 +132,8 @@ impl FatalProcedure {
     pub fn parse(text: &str) -> Result<Self, String> {
         let is_name =
             |name: &str| !name.is_empty() && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_');
-        let (name, rest) = match text.split_once('(') {
-            Some((name, rest)) => (name.trim(), Some(rest)),
-            None => (text.trim(), None),
-        };
-        let name = name.to_ascii_lowercase();
+        let (name, rest) = text.split_once('(').map_or((text, None), |(name, rest)| (name, Some(rest)));
+        let name = name.trim().to_ascii_lowercase();
         if !is_name(&name) {
             return Err(format!("'{text}' is not a procedure name"));
         }

@@ -228,11 +228,8 @@ impl CallGraph {
 
     /// Returns all called names as they are written, except for the names of procedure pointers and dummy procedures.
     pub(super) fn called_names(&self) -> FxHashSet<&str> {
-        self.targets
-            .iter()
-            .filter(|targets| targets.form != CalleeForm::Indirect)
-            .map(|targets| targets.name.as_str())
-            .collect()
+        let named = self.targets.iter().filter(|targets| targets.form != CalleeForm::Indirect);
+        named.map(|targets| targets.name.as_str()).collect()
     }
 
     /// Returns whether a procedure may directly call code outside the project.
@@ -261,13 +258,13 @@ impl CallGraph {
         start: Vec<usize>,
         add_next: &dyn Fn(usize, &mut Vec<usize>),
     ) -> FixedBitSet {
-        let (mut reachable_nodes, mut pending) = (FixedBitSet::with_capacity(self.nodes.len()), start);
+        let (mut reached, mut pending) = (FixedBitSet::with_capacity(self.nodes.len()), start);
         while let Some(node) = pending.pop() {
-            if !reachable_nodes.put(node) {
+            if !reached.put(node) {
                 add_next(node, &mut pending);
             }
         }
-        reachable_nodes
+        reached
     }
 }
 

@@ -25,23 +25,14 @@ impl<'t> InitialValues<'t> {
             #[expect(clippy::wildcard_enum_match_arm, reason = "an initial value that is not found here is unknown")]
             match &statement.kind {
                 StatementKind::TypeDeclaration(declaration) => {
-                    let enclosing_type = if let ScopeKind::Type(construct) = resolved.scope_kind(resolved.scope_of(id))
-                    {
-                        type_name(tree, tree.constructs[construct].headers.first().copied())
-                    } else {
-                        None
-                    };
+                    let enclosing_type = enclosing_type_name(tree, resolved, id);
                     for entity in &declaration.entities {
                         let Some(Initializer::Value(value)) = entity.initial.as_deref() else { continue };
-                        match (&enclosing_type, resolved.symbol_at(id, entity.name.name)) {
-                            (Some(enclosing_type), _) => {
-                                let key = (enclosing_type.clone(), tree.names.text(entity.name.name).to_owned());
-                                values.components.insert(key, (id, value));
-                            }
-                            (None, Some(symbol)) => {
-                                values.variables.insert(symbol, (id, value));
-                            }
-                            (None, None) => {}
+                        if let Some(enclosing_type) = &enclosing_type {
+                            let key = (enclosing_type.clone(), tree.names.text(entity.name.name).to_owned());
+                            values.components.insert(key, (id, value));
+                        } else if let Some(symbol) = resolved.symbol_at(id, entity.name.name) {
+                            values.variables.insert(symbol, (id, value));
                         }
                     }
                 }
@@ -63,8 +54,7 @@ impl<'t> InitialValues<'t> {
             }
         }
         for (&symbol, &value) in &values.variables {
-            let unit = tree.unit_of[value.0].filter(|&unit| tree.units[unit].kind == UnitKind::Module);
-            if let Some(unit) = unit {
+            if let Some(unit) = tree.unit_of[value.0].filter(|&unit| tree.units[unit].kind == UnitKind::Module) {
                 let key = (tree.unit_path(unit), tree.names.text(resolved.symbol(symbol).name).to_owned());
                 values.modules.insert(key, value);
             }
@@ -94,7 +84,9 @@ impl<'t> InitialValues<'t> {
     }
 }
 
-fn type_name(tree: &Tree, header: Option<StatementId>) -> Option<String> {
-    let StatementKind::DerivedType { name, .. } = &tree.statements[header?].kind else { return None };
+fn enclosing_type_name(tree: &Tree, resolved: &Resolved, id: StatementId) -> Option<String> {
+    let ScopeKind::Type(construct) = resolved.scope_kind(resolved.scope_of(id)) else { return None };
+    let header = *tree.constructs[construct].headers.first()?;
+    let StatementKind::DerivedType { name, .. } = &tree.statements[header].kind else { return None };
     Some(tree.names.text(name.name).to_owned())
 }

@@ -139,14 +139,12 @@ impl Reachability {
         let libraries = library_files(by_home, &callers, &reach(drivers));
         let words = entries.iter().flat_map(|(_, file)| &file.directive_words);
         let directive_targets = Vec::from_iter(words.flat_map(|word| graph.procedures_named(word)).copied());
-        let reachable_nodes = reach(
-            [main_programs, directive_targets, nodes(&built, Callers::Unseen), nodes(&libraries, Callers::Public)]
-                .concat(),
-        );
+        let (unseen, public) = (nodes(&built, Callers::Unseen), nodes(&libraries, Callers::Public));
+        let reached = reach([main_programs, directive_targets, unseen, public].concat());
         let built = built.into_iter().map(|file| (file, Harmless::UnreachableProcedure));
         let files = built.chain(unbuilt.into_iter().map(|file| (file, Harmless::UnbuiltFile)));
         let files = files.map(|(file, reason)| (file.path.to_path_buf(), (file.nodes.clone(), reason))).collect();
-        Reachability { files, callers, reached: reachable_nodes, layout, unanalysed_words: TracedCell::default() }
+        Reachability { files, callers, reached, layout, unanalysed_words: TracedCell::default() }
     }
 
     /// Adds a hash of each unreached procedure, and one of the calls between such procedures.
@@ -172,10 +170,8 @@ impl Reachability {
             return None;
         }
         reachability_key("").record();
-        let words = || {
-            self.unanalysed_words
-                .get_or_init(|| UnanalysedWords::read(view.project(), self.layout.other_sources.iter()))
-        };
+        let read_words = || UnanalysedWords::read(view.project(), self.layout.other_sources.iter());
+        let words = || self.unanalysed_words.get_or_init(read_words);
         let is_named_elsewhere =
             |node: usize| self.callers[node] == Callers::Public && words().contains(graph.name(node));
         let ancestors = graph.transitive_closure(nodes, &|node, next| {
@@ -213,30 +209,30 @@ fn linked_callees(graph: &CallGraph, files: &[FileNodes<'_>], layout: &ProgramLa
     let path = |node: usize| files[index(node)].path;
     let is_near = |node: usize| path(node).parent() == path(caller).parent();
     let is_replaced = |callee: usize| {
-        let same_name_procedures = graph.procedures_named(graph.name(callee));
+        let namesakes = graph.procedures_named(graph.name(callee));
         let file = &files[index(callee)];
-        same_name_procedures.iter().any(|candidate| !file.nodes.contains(candidate))
+        namesakes.iter().any(|candidate| !file.nodes.contains(candidate))
             && layout.is_foreign(file.path, path(caller))
-            && same_name_procedures
+            && namesakes
                 .iter()
                 .any(|&candidate| is_near(candidate) && graph.callees(caller).any(|target| target == candidate))
     };
     graph.callees(caller).filter(|&callee| !is_replaced(callee)).collect()
 }
 
-/// Returns the files whose public procedures may have callers outside the project. `reachable_nodes` holds the procedures that the
-/// main programs reach.
+/// Returns the files whose public procedures may have callers outside the project. `reached` holds the procedures that
+/// the main programs reach.
 fn library_files<'f>(
     by_home: FilesByProgramDirectory<'f>,
     callers: &[Callers],
-    reachable_nodes: &FixedBitSet,
+    reached: &FixedBitSet,
 ) -> Vec<&'f FileNodes<'f>> {
-    let is_linked = |file: &FileNodes<'_>| file.nodes.clone().any(|node| reachable_nodes.contains(node));
+    let is_linked = |file: &FileNodes<'_>| file.nodes.clone().any(|node| reached.contains(node));
     let mut libraries = Vec::new();
     for (program_directory, files) in by_home {
         let public = files.iter().flat_map(|file| file.nodes.clone()).filter(|&node| callers[node] == Callers::Public);
         let is_application = program_directory.is_some()
-            && 2 * public.clone().filter(|&node| reachable_nodes.contains(node)).count() >= public.count()
+            && 2 * public.clone().filter(|&node| reached.contains(node)).count() >= public.count()
             && !files.iter().any(|file| file.lacks_code && is_linked(file));
         libraries.extend(files.into_iter().filter(|file| !is_application || !is_linked(file)));
     }

@@ -105,11 +105,8 @@ fn merge(
                 Some(current_groups[&key].clone())
             } else {
                 let named_combinations = || view.branch_model().named_combinations(current_view.configuration());
-                confirmation.confirm(
-                    current_view,
-                    combinations.get_or_insert_with(named_combinations),
-                    &current_groups[&key],
-                )
+                let combinations = combinations.get_or_insert_with(named_combinations);
+                confirmation.confirm(current_view, combinations, &current_groups[&key])
             };
             let Some(mut accepted) = accepted else { continue };
             if depends_on_combination(finding, &views, &lists) {
@@ -188,22 +185,18 @@ impl FindingConfirmation<'_> {
             }
             let is_front_end = rules::ALL.contains(&finding.rule);
             let results = if is_front_end { &self.parsed } else { &self.analysed };
-            let (count, cached_position) =
-                (results.len(), results.iter().position(|(cached_combination, _)| *cached_combination == combination));
-            if cached_position.is_none()
-                && attempt == 0
-                && limits::reached!(MAX_CONFIRMATIONS, count >= MAX_CONFIRMATIONS)
-            {
-                return unconfirmed();
-            }
-            if cached_position.is_none() && attempt > 0 && limits::exceeds!(count, MAX_SEARCHES_FOR_A_CAUSE) {
-                continue;
-            }
-            if cached_position.is_none() {
+            let (count, cached) = (results.len(), results.iter().position(|(tried, _)| *tried == combination));
+            if cached.is_none() {
+                if attempt == 0 && limits::reached!(MAX_CONFIRMATIONS, count >= MAX_CONFIRMATIONS) {
+                    return unconfirmed();
+                }
+                if attempt > 0 && limits::exceeds!(count, MAX_SEARCHES_FOR_A_CAUSE) {
+                    continue;
+                }
                 self.analyse_in(combination, is_front_end);
             }
             let results = if is_front_end { &self.parsed } else { &self.analysed };
-            let (combination, groups) = &results[cached_position.unwrap_or(count)];
+            let (combination, groups) = &results[cached.unwrap_or(count)];
             if let Some(confirmed) = groups.get(&identity(finding))
                 && (is_harmless(finding) || !confirmed.iter().all(is_harmless))
             {

@@ -90,11 +90,10 @@ impl Coverage {
             (self.ambiguous_includes.len(), "include file is", "include files are", "ambiguous"),
         ];
         let has_details = gaps[1..].iter().any(|&(count, ..)| count > 0);
-        let gaps: Vec<String> = gaps
-            .into_iter()
-            .filter(|&(count, ..)| count > 0)
-            .map(|(count, singular, plural, rest)| format!("{} {rest}", counted_noun(count, singular, plural)))
-            .collect();
+        let gaps = gaps.into_iter().filter(|&(count, ..)| count > 0);
+        let gaps =
+            gaps.map(|(count, singular, plural, rest)| format!("{} {rest}", counted_noun(count, singular, plural)));
+        let gaps: Vec<String> = gaps.collect();
         let (files, lines) = (counted_noun(self.files, "file", "files"), counted_noun(self.lines, "line", "lines"));
         let gaps = if gaps.is_empty() { String::new() } else { format!(" ({})", gaps.join("; ")) };
         let hint = if has_details && !lists_details { "; -v shows the details" } else { "" };
@@ -123,9 +122,9 @@ fn line_coverage(view: &FileView<'_>) -> Vec<LineCoverage> {
     let mut lines = vec![LineCoverage::Analysed; root.line_count() as usize];
     let unparsed = tree.unparsed_statements().map(|(span, _)| (span, LineCoverage::Unparsed));
     let inactive = tree.source.inactive_spans.iter().map(|&span| (span, LineCoverage::Inactive));
-    for (span, treatment) in unparsed.chain(inactive).filter(|&(span, _)| texts.is_in_root(span)) {
+    for (span, coverage) in unparsed.chain(inactive).filter(|&(span, _)| texts.is_in_root(span)) {
         let (first, last) = (root.line_at(span.start), root.line_at(span.end.saturating_sub(1)));
-        lines.get_mut(first as usize - 1..last as usize).unwrap_or_default().fill(treatment);
+        lines.get_mut(first as usize - 1..last as usize).unwrap_or_default().fill(coverage);
     }
     lines
 }
@@ -135,8 +134,8 @@ fn line_coverage(view: &FileView<'_>) -> Vec<LineCoverage> {
 fn unreached_lines(view: &FileView<'_>, lines: &[LineCoverage]) -> usize {
     let (root, form) = (view.texts().root(), view.tree().source.form);
     let (mut count, mut comments, mut has_code, mut continues_directive) = (0, 0, false, false);
-    for (number, &treatment) in (1..).zip(lines) {
-        let line = (treatment == LineCoverage::Inactive).then(|| root.line(number));
+    for (number, &coverage) in (1..).zip(lines) {
+        let line = (coverage == LineCoverage::Inactive).then(|| root.line(number));
         let role = line.filter(|_| !continues_directive).map_or(LineRole::Directive, |line| line_role(line, form));
         continues_directive = role == LineRole::Directive && line.is_some_and(|line| line.ends_with(b"\\"));
         match role {

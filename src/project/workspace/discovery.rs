@@ -137,13 +137,11 @@ impl Exclusions {
         })
     }
 
-    /// Returns whether a file is at or below one of the `named_paths` paths and is not excluded.
+    /// Returns whether a file is at or below one of `named_paths` and is not excluded.
     pub fn includes(&self, named_paths: &[PathBuf], file: &Path) -> bool {
         let file = paths::normalised(file);
-        let is_below = |path: &PathBuf| match file.strip_prefix(paths::normalised(path)) {
-            Ok(below) => !self.skips(path, below),
-            Err(_) => false,
-        };
+        let is_below =
+            |path: &PathBuf| file.strip_prefix(paths::normalised(path)).is_ok_and(|below| !self.skips(path, below));
         named_paths.iter().any(is_below)
     }
 
@@ -165,16 +163,16 @@ fn glob(text: &str) -> Result<(Glob, bool), globset::Error> {
 /// Finds the files to analyse at or below `paths`.
 pub fn find(paths: &[PathBuf], exclusions: &Exclusions) -> DiscoveredFiles {
     let _phase = tracing::info_span!("discover").entered();
-    let mut discovered_files = DiscoveredFiles::default();
+    let mut discovered = DiscoveredFiles::default();
     for path in paths {
         match fs::metadata(path) {
-            Ok(metadata) if metadata.is_dir() => search(path, exclusions, &mut discovered_files),
-            Ok(_) => discovered_files.files.push(path.clone()),
-            Err(error) => discovered_files.unreadable.push((path.clone(), error_text(&error))),
+            Ok(metadata) if metadata.is_dir() => search(path, exclusions, &mut discovered),
+            Ok(_) => discovered.files.push(path.clone()),
+            Err(error) => discovered.unreadable.push((path.clone(), error_text(&error))),
         }
     }
     let (mut seen, mut real) = (HashSet::new(), RealPaths::default());
-    let DiscoveredFiles { files, unreadable, skipped } = &mut discovered_files;
+    let DiscoveredFiles { files, unreadable, skipped } = &mut discovered;
     skipped.sort();
     let mut candidates = Vec::with_capacity(files.len());
     for path in files.drain(..) {
@@ -189,11 +187,11 @@ pub fn find(paths: &[PathBuf], exclusions: &Exclusions) -> DiscoveredFiles {
     candidates.sort_by_cached_key(|(path, _)| (path.is_symlink(), path.clone()));
     files.extend(candidates.into_iter().filter_map(|(path, real_path)| seen.insert(real_path).then_some(path)));
     files.sort();
-    discovered_files
+    discovered
 }
 
-/// Returns the remaining source files of the projects that contain the `named_paths` paths. The files are spelled like the
-/// given ones: relative to the working directory, unless all given paths are absolute.
+/// Returns the remaining source files of the projects that contain `named_paths`. The files are spelled like the named
+/// ones: relative to the working directory, unless all named paths are absolute.
 pub fn other_project_files(named_paths: &[PathBuf], exclusions: &Exclusions) -> Vec<PathBuf> {
     let working_directory = named_paths.iter().any(|path| path.is_relative()).then(|| paths::canonical(Path::new(".")));
     let mut real = RealPaths::default();
@@ -239,7 +237,7 @@ impl RealPaths {
     }
 }
 
-fn search(root: &Path, exclusions: &Exclusions, discovered_files: &mut DiscoveredFiles) {
+fn search(root: &Path, exclusions: &Exclusions, discovered: &mut DiscoveredFiles) {
     let (mut skipped, mut escaping) = (Vec::new(), Vec::new());
     let is_wanted = |entry: &DirEntry| match exclusions.skip_reason(entry, root).filter(|_| entry.depth() > 0) {
         Some(reason) => {
@@ -257,7 +255,7 @@ fn search(root: &Path, exclusions: &Exclusions, discovered_files: &mut Discovere
     for entry in WalkDir::new(root).follow_links(true).into_iter().filter_entry(is_wanted) {
         match entry {
             Ok(entry) if entry.file_type().is_file() && is_fortran(entry.path()) => {
-                discovered_files.files.push(entry.into_path())
+                discovered.files.push(entry.into_path())
             }
             Ok(_) => {}
             // A symbolic link to an ancestor directory adds no files.
@@ -268,39 +266,33 @@ fn search(root: &Path, exclusions: &Exclusions, discovered_files: &mut Discovere
                     continue;
                 }
                 if path.is_symlink() && error.io_error().is_some_and(|error| error.kind() == io::ErrorKind::NotFound) {
-                    discovered_files.skipped.push((path, SkipReason::DanglingLink));
+                    discovered.skipped.push((path, SkipReason::DanglingLink));
                 } else {
                     let reason = error.io_error().map_or_else(|| error.to_string(), error_text);
-                    discovered_files.unreadable.push((path, reason));
+                    discovered.unreadable.push((path, reason));
                 }
             }
         }
     }
-    discovered_files.skipped.append(&mut skipped);
+    discovered.skipped.append(&mut skipped);
     // Only the link is reported, so that no name from outside is shown. A link to a directory of data is not an error.
     let is_lost = |entry: DirEntry| is_fortran(entry.path()) && !exclusions.roots.contains(entry.path());
     escaping.retain(|link| {
         let is_searched = |entry: &DirEntry| entry.depth() == 0 || exclusions.skip_reason(entry, root).is_none();
         WalkDir::new(link).into_iter().filter_entry(is_searched).flatten().any(is_lost)
     });
-    discovered_files.unreadable.extend(escaping.into_iter().map(|link| (link, LINK_OUT_OF_BOUNDS.to_owned())));
+    discovered.unreadable.extend(escaping.into_iter().map(|link| (link, LINK_OUT_OF_BOUNDS.to_owned())));
 }
 
 /// Returns the system's error message without its error number.
 pub fn error_text(error: &io::Error) -> String {
     let text = error.to_string();
-    match text.split_once(" (os error") {
-        Some((words, _)) => words.to_owned(),
-        None => text,
-    }
+    text.split(" (os error").next().unwrap_or_default().to_owned()
 }
 
 fn skip_reason(name: &str, is_directory: bool) -> Option<SkipReason> {
     let is_build = is_directory && BUILD_DIRECTORIES.contains(&name);
-    match name.starts_with('.') {
-        true => Some(SkipReason::Hidden),
-        false => is_build.then_some(SkipReason::BuildDirectory),
-    }
+    if name.starts_with('.') { Some(SkipReason::Hidden) } else { is_build.then_some(SkipReason::BuildDirectory) }
 }
 
 /// Returns whether a path has a Fortran extension.

@@ -100,7 +100,7 @@ impl Driver {
         results
     }
 
-    /// Builds the project for `paths`, indexing the modules of the `indexed` files and, if needed, of the `other_files`.
+    /// Builds the project for `paths`, indexing the modules of the `indexed` files and, if needed, of `other_files`.
     /// Calls `on_indexed` after each file is indexed.
     pub fn build_project(
         &self,
@@ -118,17 +118,14 @@ impl Driver {
             Some(cache) => cache.get_or_compute_for(path, &|| search.scan_file(path)),
             None => search.scan_file(path),
         };
-        self.for_each(
-            indexed,
-            |path| (path.clone(), index_file(path)),
-            |(path, file_modules)| {
-                inclusions.push((path, file_modules.included_files));
-                modules.extend(file_modules.modules);
-                used_modules.extend(file_modules.used_modules);
-                on_indexed();
-                ControlFlow::<()>::Continue(())
-            },
-        );
+        let index_with_path = |path: &PathBuf| (path.clone(), index_file(path));
+        self.for_each(indexed, index_with_path, |(path, file_modules)| {
+            inclusions.push((path, file_modules.included_files));
+            modules.extend(file_modules.modules);
+            used_modules.extend(file_modules.used_modules);
+            on_indexed();
+            ControlFlow::<()>::Continue(())
+        });
         let mut other_paths = match other_files {
             OtherFiles::ForMissingModules(find) if lacks_modules(&modules, used_modules) => find(),
             OtherFiles::Always(find) => find(),
@@ -150,7 +147,7 @@ impl Driver {
         Project::new(paths, modules, options).with_inclusions(inclusions).with_other_paths(other_paths)
     }
 
-    /// Processes files of a project as [`Driver::for_each`] does. An internal error in one file does not affect the others.
+    /// Processes files of a project as [`Driver::for_each`] does. An internal error affects only its own file.
     pub fn for_each_file<T: Sync, R: Send, B: Send>(
         &self,
         project: &Project,

@@ -22,7 +22,7 @@ pub struct ExpansionCommand(Vec<String>);
 
 impl Display for ExpansionCommand {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.text())
+        f.write_str(&self.0.join(" "))
     }
 }
 
@@ -33,15 +33,10 @@ impl ExpansionCommand {
         (!words.is_empty()).then_some(ExpansionCommand(words))
     }
 
-    fn text(&self) -> String {
-        self.0.join(" ")
-    }
-
     /// Runs the command on the contents of a file. The error is a message for the user.
     pub(super) fn expand(&self, path: &Path, text: &[u8]) -> Result<ExpandedText, String> {
-        let command = self.text();
         let failed =
-            |reason: String| format!("'{command}' could not expand this file, so it is read unexpanded: {reason}");
+            |reason: String| format!("'{self}' could not expand this file, so it is read unexpanded: {reason}");
         let output = self.output(path, text).map_err(|error| failed(super::discovery::error_text(&error)))?;
         if !output.status.success() {
             let error_output = String::from_utf8_lossy(&output.stderr);
@@ -109,9 +104,9 @@ impl ExpandedText {
         let (mut number, mut in_root) = (1, true);
         for span in lines(&text) {
             let line = slice(&text, span);
-            let mut is_marker = false;
-            if let Some((marker_line, file)) = line_marker(line) {
-                is_marker = true;
+            let marker = line_marker(line);
+            let is_marker = marker.is_some();
+            if let Some((marker_line, file)) = marker {
                 in_root = root.get_or_insert_with(|| file.to_vec()) == file;
                 // Text from another file is attributed to the line that includes it.
                 number = if in_root { marker_line.max(1) } else { number };
@@ -119,30 +114,19 @@ impl ExpandedText {
             let original_number = number.min(originals.len() as u32);
             let from = originals.get(original_number as usize - 1).copied().unwrap_or_default();
             let original_line = slice(original, from);
-            let first = from.start + (original_line.len() - original_line.trim_ascii_start().len()) as u32;
+            let first_character = from.start + (original_line.len() - original_line.trim_ascii_start().len()) as u32;
             let is_unchanged = in_root && !is_marker && original_line == line;
             let count = uses.entry(original_number).or_default();
             *count += usize::from(!is_marker);
-            expanded.push((
-                ExpandedLine {
-                    start: span.start,
-                    original: from,
-                    first_character: first,
-                    is_unchanged,
-                    is_first: *count == 1,
-                    is_only: true,
-                },
-                original_number,
-            ));
+            let (start, is_first) = (span.start, *count == 1);
+            let line = ExpandedLine { start, original: from, first_character, is_unchanged, is_first, is_only: true };
+            expanded.push((line, original_number));
             number += u32::from(in_root && !is_marker);
         }
         if root.is_none() && text != original {
             return None;
         }
-        let with_uses = |(line, original_number): (ExpandedLine, u32)| ExpandedLine {
-            is_only: uses.get(&original_number) == Some(&1),
-            ..line
-        };
+        let with_uses = |(line, number)| ExpandedLine { is_only: uses.get(&number) == Some(&1), ..line };
         let lines = expanded.into_iter().map(with_uses).collect();
         Some(ExpandedText { text, original: original.to_vec(), lines })
     }
@@ -161,9 +145,8 @@ impl ExpandedText {
         for origin in &mut source.origins {
             *origin = self.original_offset(*origin);
         }
-        source
-            .comments
-            .retain(|comment| self.line_at(comment.span.start).is_none_or(|line| line.is_unchanged && line.is_first));
+        let is_original = |line: &ExpandedLine| line.is_unchanged && line.is_first;
+        source.comments.retain(|comment| self.line_at(comment.span.start).is_none_or(is_original));
         for comment in &mut source.comments {
             comment.span = self.exact_span(comment.span);
         }

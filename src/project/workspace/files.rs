@@ -77,15 +77,10 @@ pub fn read_text(path: &Path) -> io::Result<String> {
 fn read_within_limit(file: File, length: u64) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::with_capacity(length.min(MAX_BYTES) as usize);
     file.take(MAX_BYTES + 1).read_to_end(&mut bytes)?;
-    check_length(bytes.len() as u64)?;
-    Ok(bytes)
-}
-
-fn check_length(length: u64) -> io::Result<()> {
-    if length > MAX_BYTES {
+    if bytes.len() as u64 > MAX_BYTES {
         return Err(io::Error::new(io::ErrorKind::FileTooLarge, format!("it is larger than {} MB", MAX_BYTES >> 20)));
     }
-    Ok(())
+    Ok(bytes)
 }
 
 /// The provider of the contents of source files and included files.

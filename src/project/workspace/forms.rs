@@ -40,11 +40,11 @@ pub struct GlobOverrides {
 /// Formats all options on one line, without machine-dependent parts.
 impl Display for GlobOverrides {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let GlobOverrides { glob, form, fixed_line_length, type_macros: types, defines, expansion } = self;
+        let GlobOverrides { glob, form, fixed_line_length, type_macros, defines, expansion } = self;
         write!(f, "{glob}:")?;
         form.iter().try_for_each(|form| write!(f, " form {form:?}"))?;
         fixed_line_length.iter().try_for_each(|length| write!(f, " fixed line length {length:?}"))?;
-        types.iter().try_for_each(|name| write!(f, " type {name}"))?;
+        type_macros.iter().try_for_each(|name| write!(f, " type {name}"))?;
         defines.iter().try_for_each(|define| write!(f, " -D {define}"))?;
         expansion.iter().try_for_each(|command| write!(f, " preprocess {command}"))
     }
@@ -71,14 +71,14 @@ pub struct PerFileSettings {
 impl PerFileSettings {
     /// Compiles the globs, which are relative to the absolute path `base`. If several globs match a file, later
     /// settings override earlier ones, and lists are concatenated. The error is the first invalid glob, with its index.
-    pub fn new(base: PathBuf, special_files: Vec<GlobOverrides>) -> Result<Self, (usize, globset::Error)> {
+    pub fn new(base: PathBuf, overrides: Vec<GlobOverrides>) -> Result<Self, (usize, globset::Error)> {
         let mut globs = GlobSetBuilder::new();
-        for (number, files) in special_files.iter().enumerate() {
+        for (number, files) in overrides.iter().enumerate() {
             let glob = GlobBuilder::new(&paths::glob_pattern(&files.glob)).literal_separator(true).build();
             globs.add(glob.map_err(|error| (number, error))?);
         }
         let globs = globs.build().map_err(|error| (0, error))?;
-        Ok(PerFileSettings { base, globs, overrides: special_files })
+        Ok(PerFileSettings { base, globs, overrides })
     }
 
     /// Returns the overrides in order.
@@ -93,12 +93,12 @@ impl PerFileSettings {
         }
         let path = paths::normalised(path);
         let Ok(below) = path.strip_prefix(&self.base) else { return file };
-        for GlobOverrides { form, fixed_line_length, type_macros: types, defines, expansion, .. } in
-            self.globs.matches(below).into_iter().map(|number| &self.overrides[number])
-        {
+        for number in self.globs.matches(below) {
+            let GlobOverrides { form, fixed_line_length, type_macros, defines, expansion, .. } =
+                &self.overrides[number];
             file.form = form.or(file.form);
             file.fixed_line_length = fixed_line_length.or(file.fixed_line_length);
-            file.type_macros.extend(types.iter().map(String::as_str));
+            file.type_macros.extend(type_macros.iter().map(String::as_str));
             file.defines.extend(defines.iter().map(String::as_str));
             file.expansion = expansion.as_ref().or(file.expansion);
         }
@@ -110,23 +110,19 @@ impl PerFileSettings {
 mod tests {
     use super::*;
 
-    fn glob_overrides(
-        glob: &str,
-        form: Option<FormChoice>,
-        fixed_line_length: Option<FixedLineLength>,
-    ) -> GlobOverrides {
-        GlobOverrides { glob: glob.into(), form, fixed_line_length, ..GlobOverrides::default() }
+    fn glob_overrides(glob: &str, form: Option<FormChoice>, length: Option<FixedLineLength>) -> GlobOverrides {
+        GlobOverrides { glob: glob.into(), form, fixed_line_length: length, ..GlobOverrides::default() }
     }
 
     #[test]
     fn the_last_glob_that_matches_wins_key_by_key() {
         let working_directory = paths::normalised(Path::new("."));
-        let special_files = vec![
+        let overrides = vec![
             glob_overrides("*.inc", Some(FormChoice::Fixed), None),
             glob_overrides("old/**", Some(FormChoice::Fixed), Some(FixedLineLength::Unlimited)),
             glob_overrides("./old/new/*", Some(FormChoice::Free), None),
         ];
-        let forms = PerFileSettings::new(working_directory.clone(), special_files).expect("globs");
+        let forms = PerFileSettings::new(working_directory.clone(), overrides).expect("globs");
         let layout_of = |path: &Path| {
             let file = forms.overrides_for(path);
             (file.form.unwrap_or(FormChoice::Auto), file.fixed_line_length.unwrap_or_default())
@@ -140,10 +136,8 @@ mod tests {
 
     #[test]
     fn a_bad_glob_is_named() {
-        let forms = PerFileSettings::new(
-            PathBuf::new(),
-            vec![glob_overrides("a", None, None), glob_overrides("[", None, None)],
-        );
+        let overrides = vec![glob_overrides("a", None, None), glob_overrides("[", None, None)];
+        let forms = PerFileSettings::new(PathBuf::new(), overrides);
         assert_eq!(forms.map(|_| ()).map_err(|(number, _)| number), Err(1));
     }
 }

@@ -23,22 +23,20 @@ pub(super) fn findings(tree: &Tree, resolved: &Resolved, project: &Project) -> V
     for (span, note) in &tree.source.notes {
         let is_customary =
             matches!(note, SourceNote::AmbiguousInclude { .. }) && project.options().headers.has_variants();
-        let reason = is_customary.then_some(ReadingReason::ManyVersions);
-        findings.push(UnlocatedFinding { doubt: reason, ..source_note_finding(tree, note, *span) });
+        let doubt = is_customary.then_some(ReadingReason::ManyVersions);
+        findings.push(UnlocatedFinding { doubt, ..source_note_finding(tree, note, *span) });
     }
     let is_included = || !project.includers(&tree.source.texts.root().path).is_empty();
-    for SyntaxFault { rule, span, message, doubt: reason } in syntax_faults(tree, &is_included) {
-        findings.push(UnlocatedFinding { doubt: reason, ..UnlocatedFinding::new(rule, span, message) });
+    for SyntaxFault { rule, span, message, doubt } in syntax_faults(tree, &is_included) {
+        findings.push(UnlocatedFinding { doubt, ..UnlocatedFinding::new(rule, span, message) });
     }
     for (span, note) in &resolved.notes {
         let (message, cause) = match note {
             NameNote::ModuleNotFound(module) => (format!("Module '{module}' was not found"), module),
             NameNote::CircularUse(cycle) => (format!("Modules use each other: {cycle}"), cycle),
         };
-        findings.push(UnlocatedFinding {
-            cause: Some(cause.clone()),
-            ..UnlocatedFinding::new(&rules::MODULE_NOT_FOUND, *span, message)
-        });
+        let finding = UnlocatedFinding::new(&rules::MODULE_NOT_FOUND, *span, message);
+        findings.push(UnlocatedFinding { cause: Some(cause.clone()), ..finding });
     }
     limit_per_rule(tree, findings)
 }
@@ -64,16 +62,14 @@ fn source_note_finding(tree: &Tree, note: &SourceNote, span: Span) -> UnlocatedF
     match note {
         SourceNote::NotIncluded { file, obstacle } => {
             let message = format!("Included file '{file}': {}", obstacle.text());
-            UnlocatedFinding {
-                cause: Some(file.clone()),
-                ..UnlocatedFinding::new(&rules::INCLUDE_NOT_FOUND, span, message)
-            }
+            let cause = Some(file.clone());
+            UnlocatedFinding { cause, ..UnlocatedFinding::new(&rules::INCLUDE_NOT_FOUND, span, message) }
         }
-        SourceNote::AmbiguousInclude { file, alternatives: rivals } => {
-            ambiguous_include(file, &tree.source.texts.text_at(span.start).path, rivals, span)
+        SourceNote::AmbiguousInclude { file, alternatives } => {
+            ambiguous_include(file, &tree.source.texts.text_at(span.start).path, alternatives, span)
         }
-        SourceNote::FormGuessed { used: used_form } => {
-            let form = match used_form {
+        SourceNote::FormGuessed { used } => {
+            let form = match used {
                 SourceForm::Fixed => "fixed",
                 SourceForm::Free => "free",
             };
@@ -97,35 +93,30 @@ fn source_note_finding(tree: &Tree, note: &SourceNote, span: Span) -> UnlocatedF
 
 /// Reports an ambiguous include file (F008) at the start of the file that is used, so that all files which include it
 /// give the same finding.
-fn ambiguous_include(name: &str, chosen_file: &Path, rivals: &[PathBuf], span: Span) -> UnlocatedFinding {
-    if rivals.is_empty() {
+fn ambiguous_include(name: &str, chosen_file: &Path, alternatives: &[PathBuf], span: Span) -> UnlocatedFinding {
+    if alternatives.is_empty() {
         let message = format!("This template is used because '{name}' was not found, so its constants are unknown");
         let help = Some(format!("make '{name}' from the template, or pass its directory to -I"));
         return UnlocatedFinding { help, ..UnlocatedFinding::new(&rules::AMBIGUOUS_INCLUDE, span, message) };
     }
-    let quoted_paths: Vec<String> =
-        rivals.iter().take(MAX_LISTED_ALTERNATIVES).map(|path| format!("'{}'", paths::text(path))).collect();
-    let omitted_count = rivals.len() - quoted_paths.len();
+    let quoted = alternatives.iter().take(MAX_LISTED_ALTERNATIVES).map(|path| format!("'{}'", paths::text(path)));
+    let omitted_count = alternatives.len() - quoted.len();
     let suffix = if omitted_count > 0 { format!(" and {omitted_count} more") } else { String::new() };
-    let message = format!(
-        "The nearest '{name}' is used, but the project has other versions: {}{suffix}",
-        quoted_paths.join(", ")
-    );
+    let list = Vec::from_iter(quoted).join(", ");
+    let message = format!("The nearest '{name}' is used, but the project has other versions: {list}{suffix}");
     let depth = Path::new(name).iter().filter(|part| *part != ".").count();
     let directory = chosen_file.ancestors().nth(depth).map(paths::text).filter(|text| !text.is_empty());
-    let help = format!(
-        "confirm this choice with '-I {}', or pass the directory of another version to -I",
-        directory.as_deref().unwrap_or(".")
-    );
+    let directory = directory.as_deref().unwrap_or(".");
+    let help = format!("confirm this choice with '-I {directory}', or pass the directory of another version to -I");
     UnlocatedFinding { help: Some(help), ..UnlocatedFinding::new(&rules::AMBIGUOUS_INCLUDE, span, message) }
 }
 
 /// Limits the number of findings per rule, and adds one finding that counts the omitted ones.
-fn limit_per_rule(tree: &Tree, unplaced_findings: Vec<UnlocatedFinding>) -> Vec<Finding> {
+fn limit_per_rule(tree: &Tree, unlocated: Vec<UnlocatedFinding>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for rule in rules::ALL {
         let mut rule_findings: Vec<&UnlocatedFinding> =
-            unplaced_findings.iter().filter(|finding| finding.rule == *rule).collect();
+            unlocated.iter().filter(|finding| finding.rule == *rule).collect();
         if rule_findings.len() > MAX_FINDINGS_PER_RULE {
             // Neither notes nor repeated causes may displace a warning.
             let mut causes = BTreeSet::new();
@@ -134,12 +125,12 @@ fn limit_per_rule(tree: &Tree, unplaced_findings: Vec<UnlocatedFinding>) -> Vec<
             });
             rule_findings = [first, rest].concat();
         }
-        for UnlocatedFinding { rule, span, message, cause, help, doubt: reason } in
+        for UnlocatedFinding { rule, span, message, cause, help, doubt } in
             rule_findings.iter().take(MAX_FINDINGS_PER_RULE)
         {
             let mut finding = Finding::new(rule, Location::from_span(&tree.source.texts, *span), message.clone());
             (finding.cause, finding.help) = (cause.clone(), help.clone());
-            if let Some(reason) = reason {
+            if let Some(reason) = doubt {
                 finding.lower_severity(reason.clone());
             }
             findings.push(finding);
@@ -147,10 +138,8 @@ fn limit_per_rule(tree: &Tree, unplaced_findings: Vec<UnlocatedFinding>) -> Vec<
         if rule_findings.len() > MAX_FINDINGS_PER_RULE
             && let Some(last) = findings.last_mut()
         {
-            last.add_remark(format!(
-                "{} more findings of this rule follow in this file",
-                rule_findings.len() - MAX_FINDINGS_PER_RULE
-            ));
+            let omitted_count = rule_findings.len() - MAX_FINDINGS_PER_RULE;
+            last.add_remark(format!("{omitted_count} more findings of this rule follow in this file"));
         }
     }
     findings

@@ -79,7 +79,6 @@ impl Repository {
         Ok(Repository { root: root.to_path_buf(), program: installed_program() })
     }
 
-    /// Returns the root of the work tree, without symbolic links.
     pub(super) fn root(&self) -> &Path {
         &self.root
     }
@@ -97,7 +96,6 @@ impl Repository {
         Ok(output.stdout)
     }
 
-    /// Builds the command for a query.
     pub(super) fn command(&self, query: GitQuery<'_>) -> Command {
         let mut command = self.isolated_command();
         command.arg("--no-pager").arg("-C").arg(&self.root);

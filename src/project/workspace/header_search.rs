@@ -106,9 +106,9 @@ impl HeaderSearch {
             HEADER_EXTENSIONS.iter().any(|header_extension| extension.eq_ignore_ascii_case(header_extension))
         };
         self.0.as_ref().is_some_and(|index| {
-            let duplicate_name_count =
+            let namesake_count =
                 || index.files().iter().filter(|(name, paths)| paths.len() > 1 && is_header(name)).count();
-            *index.has_variants.get_or_init(|| duplicate_name_count() > MAX_CHANCE_NAMESAKES)
+            *index.has_variants.get_or_init(|| namesake_count() > MAX_CHANCE_NAMESAKES)
         })
     }
 
@@ -135,20 +135,16 @@ impl HeaderSearch {
         };
         // A header beside the source is the right one, unless it is a default that experiments further down replace.
         let is_deeper = |path: &PathBuf| path.components().count() > nearest.components().count();
-        let is_default = || {
-            candidates.iter().all(|(path, candidate_hash)| candidate_hash == hash || is_deeper(path))
-                && self.has_variants()
-        };
+        let is_default =
+            || candidates.iter().all(|(path, other)| other == hash || is_deeper(path)) && self.has_variants();
         // Parallel trees, such as `river/inc` and `lake/inc`, each have their own version.
         let Reverse(depth) = distance(nearest).0;
         let is_parallel = |path: &PathBuf| path.components().skip(depth).eq(nearest.components().skip(depth));
         let is_settled = nearest.parent() == source.parent() && !is_default()
             || candidates.iter().all(|(path, _)| is_parallel(path));
         let rivals = candidates.iter().filter(|(_, candidate_hash)| candidate_hash != hash && !is_settled);
-        Some(HeaderChoice {
-            path: display_path(nearest),
-            alternatives: rivals.map(|(path, _)| display_path(path)).collect(),
-        })
+        let alternatives = rivals.map(|(path, _)| display_path(path)).collect();
+        Some(HeaderChoice { path: display_path(nearest), alternatives })
     }
 }
 

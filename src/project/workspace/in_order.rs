@@ -39,13 +39,9 @@ pub(super) fn process_in_order<T: Sync, R: Send, B: Send>(
         // However this ends, the workers must stop waiting for room.
         let _stop = StopGuard(&queue);
         for _ in items {
-            match queue.next() {
-                Ok(result) => {
-                    if let ControlFlow::Break(broken) = take(result) {
-                        return Some(broken);
-                    }
-                }
-                Err(panic) => resume_unwind(panic),
+            let result = queue.next().unwrap_or_else(|panic| resume_unwind(panic));
+            if let ControlFlow::Break(value) = take(result) {
+                return Some(value);
             }
         }
         None
@@ -80,15 +76,10 @@ impl<R> OrderState<R> {
 }
 
 impl<R> ResultQueue<R> {
-    fn new(items: usize, capacity: usize) -> Self {
+    fn new(item_count: usize, capacity: usize) -> Self {
         let state = OrderState { taken_count: 0, results: VecDeque::new(), waiting_threads: 0, is_stopped: false };
-        ResultQueue {
-            state: Mutex::new(state),
-            result_ready: Condvar::new(),
-            room_available: Condvar::new(),
-            item_count: items,
-            capacity,
-        }
+        let (result_ready, room_available) = (Condvar::new(), Condvar::new());
+        ResultQueue { state: Mutex::new(state), result_ready, room_available, item_count, capacity }
     }
 
     fn state(&self) -> MutexGuard<'_, OrderState<R>> {
@@ -186,16 +177,12 @@ mod tests {
         let items = vec![(); 10_000];
         let begun = AtomicUsize::new(0);
         let mut result_count = 0;
-        let broken = process_in_order(
-            &threads(),
-            &items,
-            |()| begun.fetch_add(1, Ordering::SeqCst),
-            |_| {
-                result_count += 1;
-                assert!(begun.load(Ordering::SeqCst) < result_count + 3 * ITEMS_PER_THREAD + 1);
-                if result_count == 500 { ControlFlow::Break("enough") } else { ControlFlow::Continue(()) }
-            },
-        );
+        let work = |_: &()| begun.fetch_add(1, Ordering::SeqCst);
+        let broken = process_in_order(&threads(), &items, work, |_| {
+            result_count += 1;
+            assert!(begun.load(Ordering::SeqCst) < result_count + 3 * ITEMS_PER_THREAD + 1);
+            if result_count == 500 { ControlFlow::Break("enough") } else { ControlFlow::Continue(()) }
+        });
         assert_eq!((broken, result_count), (Some("enough"), 500));
         assert!(begun.load(Ordering::SeqCst) < 500 + 3 * ITEMS_PER_THREAD + 1);
     }
@@ -205,15 +192,11 @@ mod tests {
         let items: Vec<usize> = (0..1000).collect();
         let mut result_count = 0;
         let outcome = catch_unwind(AssertUnwindSafe(|| {
-            process_in_order(
-                &threads(),
-                &items,
-                |&item| assert!(item != 300),
-                |()| {
-                    result_count += 1;
-                    ControlFlow::<()>::Continue(())
-                },
-            )
+            let work = |&item: &usize| assert!(item != 300);
+            process_in_order(&threads(), &items, work, |()| {
+                result_count += 1;
+                ControlFlow::<()>::Continue(())
+            })
         }));
         assert_eq!((outcome.is_err(), result_count), (true, 300));
     }

@@ -95,9 +95,7 @@ impl ProgramLayout {
         let Some(file_home) = self.program_directory(file) else { return false };
         let Some(user_home) = self.program_directory(user) else { return self.is_private_copy(file) };
         let is_shared = || {
-            let has_name = |name: &&str| {
-                file_home.file_name().is_some_and(|directory_name| directory_name.eq_ignore_ascii_case(name))
-            };
+            let has_name = |name: &&str| file_home.file_name().is_some_and(|last| last.eq_ignore_ascii_case(name));
             file_home.starts_with(&user_home)
                 || file_home.components().count() < user_home.components().count()
                 || file_home.parent() == user_home.parent() && SHARED_DIRECTORIES.iter().any(has_name)
@@ -108,9 +106,9 @@ impl ProgramLayout {
     /// Returns whether a file of one program has a template outside that program. Other programs then make their own
     /// version of the file.
     pub(super) fn is_private_copy(&self, file: &Path) -> bool {
-        self.templates_of(file).any(|template| {
-            self.program_directory(file).is_some_and(|program_directory| !template.starts_with(program_directory))
-        })
+        let is_outside =
+            |template: &PathBuf| self.program_directory(file).is_some_and(|home| !template.starts_with(home));
+        self.templates_of(file).any(is_outside)
     }
 
     /// Returns the templates that can be read in place of a file with this name, in path order.
@@ -124,8 +122,7 @@ impl ProgramLayout {
 }
 
 fn has_extension(path: &Path, extensions: &[&str]) -> bool {
-    path.extension()
-        .is_some_and(|extension| extensions.iter().any(|candidate| extension.eq_ignore_ascii_case(candidate)))
+    path.extension().is_some_and(|extension| extensions.iter().any(|listed| extension.eq_ignore_ascii_case(listed)))
 }
 
 /// Returns whether the first program unit of a text is a main program. One that follows other units is usually a test

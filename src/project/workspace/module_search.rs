@@ -45,7 +45,6 @@ pub struct ModuleSearch<'o> {
 }
 
 impl<'o> ModuleSearch<'o> {
-    /// Creates a search with an empty cache.
     pub fn new(options: &'o SourceOptions) -> Self {
         ModuleSearch { options, included: Mutex::default() }
     }
@@ -53,27 +52,24 @@ impl<'o> ModuleSearch<'o> {
     /// Returns the modules that a file defines and uses. An unreadable file has none.
     pub fn scan_file(&self, path: &Path) -> FileModules {
         let Ok(bytes) = self.options.files.read(path) else { return FileModules::default() };
-        let openings = QuickScan::from_text(&bytes);
-        let may_export = self.may_export(path, &bytes, &openings);
-        let modules = if may_export { self.summaries(path, &bytes, &openings) } else { Vec::new() };
+        let scan = QuickScan::from_text(&bytes);
+        let may_export = self.may_export(path, &bytes, &scan);
+        let modules = if may_export { self.summaries(path, &bytes, &scan) } else { Vec::new() };
         let mut used_modules = HashSet::new();
         used_modules.extend(modules.iter().flat_map(|module| &module.uses).map(|declared| declared.module.clone()));
-        let mut included = HashSet::new();
-        self.record_uses(&self.source(path), path, &openings, &mut used_modules, &mut included);
-        FileModules { modules, used_modules, included_files: included }
+        let mut included_files = HashSet::new();
+        self.record_uses(&self.source(path), path, &scan, &mut used_modules, &mut included_files);
+        FileModules { modules, used_modules, included_files }
     }
 
     /// Returns a file's module summaries in the primary configuration, followed by the summaries merged over all
     /// configurations if these differ.
-    fn summaries(&self, path: &Path, bytes: &[u8], openings: &QuickScan) -> Vec<ModuleSummary> {
+    fn summaries(&self, path: &Path, bytes: &[u8], scan: &QuickScan) -> Vec<ModuleSummary> {
         let tree = parse_declarations(path, bytes, self.options);
         let mut summaries = names::summarise(&tree);
         // Other files know only the names of external functions, and headers do not change these.
-        let scope = if openings.may_have_function && !openings.may_have_module {
-            BranchScope::Code
-        } else {
-            BranchScope::Declarations
-        };
+        let scope =
+            if scan.may_have_function && !scan.may_have_module { BranchScope::Code } else { BranchScope::Declarations };
         let mut variants = Vec::new();
         for configuration in self.further_configurations(path, bytes, &tree.source, scope) {
             let tree = parse_declarations_in(path, bytes, self.options, &configuration);
@@ -112,16 +108,16 @@ impl<'o> ModuleSearch<'o> {
         &self,
         source: &IncludingSource<'_>,
         path: &Path,
-        openings: &QuickScan,
+        scan: &QuickScan,
         used_modules: &mut HashSet<String>,
         seen: &mut HashSet<PathBuf>,
     ) {
-        used_modules.extend(openings.used_modules.iter().cloned());
-        for name in openings.included_names.iter().flatten() {
-            if let Some((included, openings)) = self.scan_included(source, path, name)
+        used_modules.extend(scan.used_modules.iter().cloned());
+        for name in scan.included_names.iter().flatten() {
+            if let Some((included, scan)) = self.scan_included(source, path, name)
                 && seen.insert(included.clone())
             {
-                self.record_uses(source, &included, &openings, used_modules, seen);
+                self.record_uses(source, &included, &scan, used_modules, seen);
             }
         }
     }
@@ -138,32 +134,31 @@ impl<'o> ModuleSearch<'o> {
             std::iter::once(name).filter_map(|name| Some(self.options.headers.find(source.path, name)?.path));
         include_candidates(including, name, &source.include_path).chain(in_project).find_map(|path| {
             record_file(&path);
-            let cached_openings = cache().get(&path).cloned();
-            let openings = cached_openings.unwrap_or_else(|| {
+            let cached = cache().get(&path).cloned();
+            let scan = cached.unwrap_or_else(|| {
                 let bytes = self.options.files.read(&path).ok().filter(|_| self.options.roots.contains(&path));
-                let openings = bytes.map(|bytes| Arc::new(QuickScan::from_text(&bytes)));
-                cache().insert(path.clone(), openings.clone());
-                openings
+                let scan = bytes.map(|bytes| Arc::new(QuickScan::from_text(&bytes)));
+                cache().insert(path.clone(), scan.clone());
+                scan
             });
-            Some((path, openings?))
+            Some((path, scan?))
         })
     }
 
     /// Returns whether a file may define a module, a submodule or an external function.
-    fn may_export(&self, path: &Path, bytes: &[u8], openings: &QuickScan) -> bool {
+    fn may_export(&self, path: &Path, bytes: &[u8], scan: &QuickScan) -> bool {
         // The output of an expansion command is known only after running it.
         self.options.per_file.overrides_for(path).expansion.is_some()
-            || openings.may_have_module
-            || openings.may_have_function
-            || (openings.is_preprocessed && self.may_get_module(path, bytes, openings))
+            || scan.may_have_module
+            || scan.may_have_function
+            || (scan.is_preprocessed && self.may_get_module(path, bytes, scan))
     }
 
     /// Returns whether a preprocessed file may get a module from an included file or a macro.
-    fn may_get_module(&self, path: &Path, bytes: &[u8], openings: &QuickScan) -> bool {
+    fn may_get_module(&self, path: &Path, bytes: &[u8], scan: &QuickScan) -> bool {
         let defined = || self.options.defines.iter().any(|define| contains_word(define.as_bytes(), b"mod"));
-        let included =
-            || self.may_include_module(&self.source(path), path, &openings.included_names, &mut HashSet::new());
-        if !(defined() || openings.uses_token_pasting || included()) {
+        let included = || self.may_include_module(&self.source(path), path, &scan.included_names, &mut HashSet::new());
+        if !(defined() || scan.uses_token_pasting || included()) {
             return false;
         }
         let prescan = |configuration: &Configuration| first_prescan(path, bytes, self.options, configuration);
@@ -181,25 +176,14 @@ impl<'o> ModuleSearch<'o> {
         included: &[Option<String>],
         seen: &mut HashSet<PathBuf>,
     ) -> bool {
-        included
-            .iter()
-            .any(|name| name.as_ref().is_none_or(|name| self.included_file_may_have_module(source, path, name, seen)))
-    }
-
-    /// Returns whether the file that is included under this name may contain the word MODULE.
-    fn included_file_may_have_module(
-        &self,
-        source: &IncludingSource<'_>,
-        including: &Path,
-        name: &str,
-        seen: &mut HashSet<PathBuf>,
-    ) -> bool {
-        self.scan_included(source, including, name).is_some_and(|(path, openings)| {
+        let may_have_module = |name: &str, seen: &mut HashSet<PathBuf>| {
+            let Some((path, scan)) = self.scan_included(source, path, name) else { return false };
             seen.insert(path.clone())
-                && (openings.may_have_module
-                    || openings.uses_token_pasting
-                    || self.may_include_module(source, &path, &openings.included_names, seen))
-        })
+                && (scan.may_have_module
+                    || scan.uses_token_pasting
+                    || self.may_include_module(source, &path, &scan.included_names, seen))
+        };
+        included.iter().any(|name| name.as_ref().is_none_or(|name| may_have_module(name, seen)))
     }
 }
 

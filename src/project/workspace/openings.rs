@@ -28,22 +28,22 @@ pub(super) struct QuickScan {
 
 impl QuickScan {
     pub(super) fn from_text(text: &[u8]) -> QuickScan {
-        let mut openings = QuickScan::default();
+        let mut scan = QuickScan::default();
         let text = text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(text);
         let mut semicolons = memchr::memchr_iter(b';', text).peekable();
         let mut rest = text;
         while !rest.is_empty() {
             let length = memchr::memchr2(b'\n', b'\r', rest).unwrap_or(rest.len());
             let line = &rest[..length];
-            openings.record_statement(line);
+            scan.record_statement(line);
             let end = text.len() - rest.len() + length;
             while let Some(semicolon) = semicolons.next_if(|&offset| offset < end) {
-                openings.record_statement(&text[semicolon + 1..end]);
+                scan.record_statement(&text[semicolon + 1..end]);
             }
             rest = rest.get(length + 1..).unwrap_or_default();
         }
-        openings.uses_token_pasting = openings.is_preprocessed && uses_token_pasting(text);
-        openings
+        scan.uses_token_pasting = scan.is_preprocessed && uses_token_pasting(text);
+        scan
     }
 
     /// Records the kinds of statement that may begin at the start of `text`, possibly after a label.
@@ -119,12 +119,12 @@ fn function_prefixes(first: u8) -> &'static [&'static [u8]] {
 
 /// Returns the module that a USE statement names (R1409). `text` is the text after the keyword.
 fn used_module(text: &[u8]) -> Option<String> {
-    match text.first()? {
-        byte if is_name_byte(*byte) => None,
-        _ => match text.trim_ascii_start() {
-            nature @ [b',' | b':', ..] => leading_name(&nature[memmem::find(nature, b"::")? + 2..]),
-            name => leading_name(name),
-        },
+    if is_name_byte(*text.first()?) {
+        return None;
+    }
+    match text.trim_ascii_start() {
+        nature @ [b',' | b':', ..] => leading_name(&nature[memmem::find(nature, b"::")? + 2..]),
+        name => leading_name(name),
     }
 }
 

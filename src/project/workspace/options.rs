@@ -71,9 +71,8 @@ impl SourceOptions {
         let mut directories = self.include_directories.clone();
         if let Some(build) = self.build.options(source) {
             let working_directory = std::env::current_dir().unwrap_or_default();
-            directories.extend(
-                build.include_directories.iter().map(|directory| paths::strip_root(&working_directory, directory)),
-            );
+            let shorten = |directory: &PathBuf| paths::strip_root(&working_directory, directory);
+            directories.extend(build.include_directories.iter().map(shorten));
         }
         directories
     }

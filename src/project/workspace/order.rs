@@ -67,17 +67,12 @@ impl DependencyOrder {
     pub(super) fn explore(
         &self,
         project: &Project,
-        dependencies_of: FileDependencies<'_>,
+        dependencies: FileDependencies<'_>,
         file: &Path,
         view: Option<&FileView<'_>>,
         on_acyclic_file: &dyn Fn(&FileView<'_>),
     ) {
-        self.visit(
-            &Exploration { project, dependencies: dependencies_of, on_acyclic_file },
-            file,
-            view,
-            &mut SearchPath::default(),
-        );
+        self.visit(&Exploration { project, dependencies, on_acyclic_file }, file, view, &mut SearchPath::default());
     }
 
     /// Visits a file in Tarjan's algorithm. Returns the lowest stack index of an unfinished file that this file depends
@@ -104,9 +99,7 @@ impl DependencyOrder {
         search_path.open.push((file.to_path_buf(), Arc::clone(&dependencies)));
         let mut low_link = number;
         for dependency in dependencies.iter() {
-            low_link = self
-                .visit(exploration, dependency, None, search_path)
-                .map_or(low_link, |dependency_link| low_link.min(dependency_link));
+            low_link = low_link.min(self.visit(exploration, dependency, None, search_path).unwrap_or(low_link));
         }
         if low_link < number {
             return Some(low_link);
@@ -128,13 +121,11 @@ impl DependencyOrder {
         files.sort();
         let earlier = without_feedback_edges(&files);
         let mut positions = self.positions.lock().unwrap_or_else(PoisonError::into_inner);
-        let cycle = SccId(positions.len());
-        for ((file, _), earlier) in files.into_iter().zip(earlier) {
-            positions
-                .entry(file)
-                .or_insert_with(|| Arc::new(GraphPosition { component: cycle, earlier_dependencies: earlier }));
+        let component = SccId(positions.len());
+        for ((file, _), earlier_dependencies) in files.into_iter().zip(earlier) {
+            positions.entry(file).or_insert_with(|| Arc::new(GraphPosition { component, earlier_dependencies }));
         }
-        positions.len() > cycle.0
+        positions.len() > component.0
     }
 }
 

@@ -51,7 +51,6 @@ impl ProcedureTexts {
         ProcedureTexts { all: by_unit.iter().copied().collect(), by_unit }
     }
 
-    /// Returns the hash of a unit.
     pub fn unit_digest(&self, unit: UnitId) -> u128 {
         self.by_unit[unit.index()]
     }

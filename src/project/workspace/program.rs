@@ -61,12 +61,8 @@ impl Program {
         let stem = |path: &Path| path.file_stem().map(|stem| stem.to_string_lossy().to_lowercase());
         let is_not_fortran = |path: &Path| !discovery::is_fortran(path);
         if let Some(revision) = &self.revision {
-            return revision
-                .different_files
-                .keys()
-                .filter(|path| is_not_fortran(path))
-                .filter_map(|path| stem(path))
-                .collect();
+            let paths = revision.different_files.keys();
+            return paths.filter(|path| is_not_fortran(path)).filter_map(|path| stem(path)).collect();
         }
         let non_fortran_files = |program: &Program| {
             let mut files: HashMap<PathBuf, PathBuf> = HashMap::new();
@@ -114,12 +110,11 @@ pub fn versions_from_directory(
     exclusions: &Exclusions,
 ) -> anyhow::Result<Versions> {
     let counterpart = |path: &Path| {
-        let below = if path.is_relative() { base.join(path) } else { PathBuf::new() };
-        match below.exists() && !path.is_absolute() {
-            true => Some(below),
-            false if named_paths.len() == 1 && path.is_dir() => Some(base.to_path_buf()),
-            false => None,
+        let below = base.join(path);
+        if path.is_relative() && below.exists() {
+            return Some(below);
         }
+        (named_paths.len() == 1 && path.is_dir()).then(|| base.to_path_buf())
     };
     let mut programs = (Vec::new(), Vec::new());
     let mut roots = (Vec::new(), Vec::new());

@@ -79,13 +79,13 @@ impl Project {
         let layout = if is_spread { options.headers.layout() } else { Arc::default() };
         let targets = Arc::new(ModuleTargets { build: Arc::clone(&options.build), layout });
         let index = |modules| ModuleIndex::with_targets(modules, Some(Arc::clone(&targets) as Arc<dyn BuildTargets>));
-        let merged_files: FxHashSet<PathBuf> = merged.iter().map(|module| module.file.clone()).collect();
-        let unmerged = primary.iter().filter(|module| !merged_files.contains(&module.file)).cloned();
+        let varying_files: FxHashSet<PathBuf> = merged.iter().map(|module| module.file.clone()).collect();
+        let unmerged = primary.iter().filter(|module| !varying_files.contains(&module.file)).cloned();
         Project {
             merged_index: (!merged.is_empty()).then(|| index(unmerged.chain(merged).collect())),
             index: index(primary),
             targets,
-            varying_files: merged_files,
+            varying_files,
             module_macros: TracedCell::default(),
             tested_macros: PerFile::default(),
             options,
@@ -153,12 +153,11 @@ impl Project {
         let index = || {
             let mut real_paths: HashMap<&Path, Option<PathBuf>> = HashMap::new();
             let mut includers: HashMap<PathBuf, Vec<PathBuf>> = HashMap::new();
-            for (including, path) in self.inclusions.iter().flat_map(|(includer, included_files)| {
-                included_files.iter().map(move |included_file| (includer, included_file))
-            }) {
-                let real = real_paths.entry(path).or_insert_with(|| path.canonicalize().ok());
-                if let Some(real) = real {
-                    includers.entry(real.clone()).or_default().push(including.clone());
+            for (including, paths) in &self.inclusions {
+                for path in paths {
+                    if let Some(real) = real_paths.entry(path).or_insert_with(|| path.canonicalize().ok()) {
+                        includers.entry(real.clone()).or_default().push(including.clone());
+                    }
                 }
             }
             includers
@@ -202,16 +201,15 @@ impl Project {
             return false;
         }
         // The file may use any module, directly or through others.
-        let collect_module_switches = || {
+        let collect_module_macros = || {
             varying_files_key().record();
             self.varying_files.iter().flat_map(|file| self.tested_macros(file).0.clone()).collect()
         };
-        let (own_switches, module_switches) =
-            (self.tested_macros(file), self.module_macros.get_or_init(collect_module_switches));
+        let (own, in_modules) = (self.tested_macros(file), self.module_macros.get_or_init(collect_module_macros));
         configuration
             .overrides
             .iter()
-            .any(|setting| own_switches.0.contains(&setting.name) || module_switches.contains(&setting.name))
+            .any(|setting| own.0.contains(&setting.name) || in_modules.contains(&setting.name))
     }
 
     /// Returns the macros that are tested by the preprocessor conditionals in a file and in its included files.

@@ -119,26 +119,16 @@ struct PendingFile<'f> {
 
 impl<'f> PendingFile<'f> {
     fn new(path: &'f Path, bytes: &'f [u8], options: &'f SourceOptions, configuration: &'f Configuration) -> Self {
-        let special_file = options.per_file.overrides_for(path);
-        let expansion = special_file.expansion.map(|command| command.expand(path, bytes));
+        let overrides = options.per_file.overrides_for(path);
+        let expansion = overrides.expansion.map(|command| command.expand(path, bytes));
         let build = options.build.options(path);
         let chosen_form = Some(options.form).filter(|&form| form != FormChoice::Auto);
         let chosen_length = Some(options.fixed_line_length).filter(|&length| length != FixedLineLength::Auto);
-        let form = special_file.form.or(chosen_form).or_else(|| build?.form).unwrap_or_default();
-        let length =
-            special_file.fixed_line_length.or(chosen_length).or_else(|| build?.fixed_line_length).unwrap_or_default();
+        let form = overrides.form.or(chosen_form).or_else(|| build?.form).unwrap_or_default();
+        let line_length =
+            overrides.fixed_line_length.or(chosen_length).or_else(|| build?.fixed_line_length).unwrap_or_default();
         let build_defines = build.map_or(&[][..], |build| &build.defines);
-        PendingFile {
-            path,
-            bytes,
-            options,
-            configuration,
-            overrides: special_file,
-            build_defines,
-            expansion,
-            form,
-            line_length: length,
-        }
+        PendingFile { path, bytes, options, configuration, overrides, build_defines, expansion, form, line_length }
     }
 
     /// Returns the text to parse: the output of the user's preprocessor command if there is any, or else the file's
@@ -241,10 +231,7 @@ impl<'f> PendingFile<'f> {
             // The other form must be clearly better, because a misread file rarely has only one bad statement.
             .filter(|(alternative, _)| failure_count(alternative) * 4 < failed && may_replace(text, alternative, &tree))
             .min_by_key(|(alternative, _)| failure_count(alternative));
-        match best_alternative {
-            Some((alternative, layout)) => with_layout_notes(alternative, self.path, layout),
-            None => tree,
-        }
+        best_alternative.map_or(tree, |(alternative, layout)| with_layout_notes(alternative, self.path, layout))
     }
 }
 
@@ -267,9 +254,9 @@ fn with_layout_notes(mut tree: Tree, path: &Path, layout: LineLayout) -> Tree {
 /// belongs to that form. One typing error is not enough evidence.
 const MIN_FAILURES_WITHOUT_EVIDENCE: usize = 3;
 
-/// Returns whether `alternative`, a parse of the file with another source form or line length, may replace `tree`. If the
-/// source form changes, the lines must be valid in the new form, no loop or END may be lost, and no text after column
-/// 72 may become code.
+/// Returns whether `alternative`, a parse of the file with another source form or line length, may replace `tree`. If
+/// the source form changes, the lines must be valid in the new form, no loop or END may be lost, and no text after
+/// column 72 may become code.
 fn may_replace(bytes: &[u8], alternative: &Tree, tree: &Tree) -> bool {
     let form = alternative.source.form;
     if form == tree.source.form {
@@ -359,13 +346,9 @@ mod tests {
             let files = walkdir::WalkDir::new(root.join(folder)).into_iter().filter_map(Result::ok);
             for file in files.filter(|file| file.path().is_file()) {
                 let bytes = std::fs::read(file.path()).expect("a file of the repository can be read");
-                let declaration_summaries = summarise(&parse_declarations(file.path(), &bytes, &options));
-                assert!(
-                    declaration_summaries == summarise(&parse(file.path(), &bytes, &options)),
-                    "{}",
-                    file.path().display()
-                );
-                summary_count += declaration_summaries.len();
+                let summaries = summarise(&parse_declarations(file.path(), &bytes, &options));
+                assert!(summaries == summarise(&parse(file.path(), &bytes, &options)), "{}", file.path().display());
+                summary_count += summaries.len();
             }
         }
         assert!(summary_count > 30, "{summary_count}");

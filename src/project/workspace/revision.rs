@@ -49,10 +49,8 @@ impl Revision {
 
     /// Returns the revision's version of a file, unless it is absent or too large.
     fn contents(&self, file: &Path) -> Option<Vec<u8>> {
-        self.different_files
-            .get(file)
-            .cloned()
-            .unwrap_or_else(|| is_comparable(file).then(|| files::read(file).ok())?)
+        let unchanged = || is_comparable(file).then(|| files::read(file).ok())?;
+        self.different_files.get(file).cloned().unwrap_or_else(unchanged)
     }
 
     /// Returns the files that a run on the named paths would have found in the revision.
@@ -82,8 +80,8 @@ impl Revision {
         let roots = options.roots.clone();
         let read = move |path: &Path| {
             // The path of a file in the revision may be a symbolic link in the work tree, and lead anywhere.
-            let revision_path = Some(paths::normalised(path))
-                .filter(|resolved_path| different.get(resolved_path).is_some_and(Option::is_some));
+            let revision_path =
+                Some(paths::normalised(path)).filter(|path| different.get(path).is_some_and(Option::is_some));
             let key = revision_path.unwrap_or_else(|| paths::canonical(path));
             if let Some(is_needed) = unavailable.get(&key) {
                 is_needed.store(true, Ordering::Relaxed);
@@ -125,11 +123,10 @@ pub fn read(name: &str, path: &Path) -> anyhow::Result<Revision> {
     let commit = commit_id(&repository, name)?;
     let incomplete = || format!("this clone lacks a part of '{name}' (a partial clone?): fetch it first");
     let tree = repository.output(GitQuery::Tree(&commit)).with_context(incomplete)?;
-    let revision_paths: HashSet<PathBuf> =
-        tree.split(|&byte| byte == 0).filter_map(split_entry).map(|(path, _)| path).collect();
-    let tracked = repository.output(GitQuery::Index)?;
-    let tracked: HashSet<PathBuf> =
-        tracked.split(|&byte| byte == 0).filter_map(split_entry).map(|(path, _)| path).collect();
+    let listed_paths = |listing: &[u8]| -> HashSet<PathBuf> {
+        listing.split(|&byte| byte == 0).filter_map(split_entry).map(|(path, _)| path).collect()
+    };
+    let (revision_paths, tracked) = (listed_paths(&tree), listed_paths(&repository.output(GitQuery::Index)?));
     // Files that were added later do not exist in the revision.
     let mut different: DifferentFiles =
         tracked.difference(&revision_paths).map(|path| (root.join(path), None)).collect();
@@ -154,13 +151,8 @@ pub fn read(name: &str, path: &Path) -> anyhow::Result<Revision> {
     }
     different.extend(different_blobs(&repository, name, wanted_blobs)?);
     files.sort();
-    Ok(Revision {
-        name: name.to_owned(),
-        root,
-        files,
-        different_files: Arc::new(different),
-        unavailable: Arc::new(unavailable),
-    })
+    let (different_files, unavailable) = (Arc::new(different), Arc::new(unavailable));
+    Ok(Revision { name: name.to_owned(), root, files, different_files, unavailable })
 }
 
 /// Reads a revision to compare findings with. Renamed files appear under their names in `staged`, or else in the work
@@ -211,8 +203,8 @@ pub fn read_staged(path: &Path) -> anyhow::Result<Revision> {
     let mut files = Vec::from_iter(staged.clone().map(|(path, _)| root.join(path)));
     files.sort();
     let wanted_blobs = staged.filter(|(path, _)| is_comparable(&root.join(path))).collect();
-    let different = Arc::new(different_blobs(&repository, "the index", wanted_blobs)?);
-    Ok(Revision { root, files, different_files: different, ..Revision::default() })
+    let different_files = Arc::new(different_blobs(&repository, "the index", wanted_blobs)?);
+    Ok(Revision { root, files, different_files, ..Revision::default() })
 }
 
 /// Returns whether a path in the work tree is a regular file within the size limit.
@@ -248,7 +240,7 @@ fn split_entry(entry: &[u8]) -> Option<(PathBuf, &str)> {
     Some((path_from_bytes(&entry[tab_offset + 1..]), std::str::from_utf8(&entry[..tab_offset]).ok()?))
 }
 
-/// Returns the path and id of the regular file in an [`split_entry`], or `None` for a link or submodule.
+/// Returns the path and id of the regular file in an [entry](split_entry), or `None` for a link or submodule.
 fn blob(text: &[u8]) -> Option<(PathBuf, &str)> {
     let (path, head) = split_entry(text)?;
     // The fields are `MODE KIND ID` in a tree, and `MODE ID STAGE` in the index.
@@ -275,13 +267,9 @@ fn commit_id(repository: &Repository, name: &str) -> anyhow::Result<String> {
 /// Returns the contents of the blobs that differ from their files in the work tree.
 fn different_blobs(repository: &Repository, name: &str, blobs: Vec<(PathBuf, &str)>) -> anyhow::Result<DifferentFiles> {
     let mut different = DifferentFiles::new();
-    let mut child = repository
-        .command(GitQuery::Objects)
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::null())
-        .spawn()
-        .context("cannot start git")?;
+    let mut command = repository.command(GitQuery::Objects);
+    command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null());
+    let mut child = command.spawn().context("cannot start git")?;
     let mut input = child.stdin.take().ok_or_else(|| anyhow!("cannot write to git"))?;
     let output = child.stdout.take().ok_or_else(|| anyhow!("cannot read the output of git"))?;
     let request: String = blobs.iter().map(|(_, id)| format!("{id}\n")).collect();

@@ -29,8 +29,8 @@ struct Directories {
 }
 
 impl SourceRoots {
-    /// Creates the roots of a run: the paths in `given_paths`, the directories of the files in `given_paths`, the projects that
-    /// contain either, and the directories in `named_directories`. The caller must have checked the links in `given_paths`.
+    /// Creates the roots of a run: `given_paths`, the directories of the files among them, the projects that contain
+    /// either, and `named_directories`. The caller must have checked the links in `given_paths`.
     pub fn new(given_paths: &[PathBuf], named_directories: impl Iterator<Item = PathBuf>) -> SourceRoots {
         let (mut roots, mut projects): (Vec<PathBuf>, Vec<PathBuf>) = (Vec::new(), Vec::new());
         for path in given_paths {
@@ -54,10 +54,9 @@ impl SourceRoots {
         }
         let is_inside = |directory: &PathBuf| roots.iter().any(|root| canonical(directory).starts_with(root));
         let named_directories = named_directories.filter(|directory| refuse_escaping_links(directory).is_ok());
-        let (inner_directories, outer_directories): (Vec<PathBuf>, Vec<PathBuf>) =
-            named_directories.partition(is_inside);
-        roots.extend(inner_directories.iter().map(|directory| canonical(directory)));
-        let trusted = outer_directories.iter().map(|directory| paths::normalised(directory)).collect();
+        let (inner, outer): (Vec<PathBuf>, Vec<PathBuf>) = named_directories.partition(is_inside);
+        roots.extend(inner.iter().map(|directory| canonical(directory)));
+        let trusted = outer.iter().map(|directory| paths::normalised(directory)).collect();
         SourceRoots(Some(Arc::new(Directories { real: roots, projects, trusted })))
     }
 

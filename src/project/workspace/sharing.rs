@@ -13,8 +13,8 @@ use super::driver::STACK_BYTES;
 /// The number of executable statements that justify a thread, which must first repeat the set-up for the file.
 const STATEMENTS_PER_THREAD: usize = 2_000;
 
-/// Calls `own_work` on this thread, and `helper_work` on further threads if there are many `statements` to analyse. The calls
-/// must divide the work among themselves. The number of threads is at most that of the [`Driver`](super::Driver)
+/// Calls `own_work` on this thread, and `helper_work` on further threads if there are many `statements` to analyse. The
+/// calls must divide the work among themselves. The number of threads is at most that of the [`Driver`](super::Driver)
 /// whose thread this is.
 ///
 /// The further threads are not the driver's: a thread that waits in a pool takes on other tasks, and another file may

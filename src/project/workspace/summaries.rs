@@ -192,15 +192,15 @@ impl<'s, S> SummaryLookup<'s, S> {
     /// Creates the lookup for a file under analysis.
     pub fn new(
         project: &'s Project,
-        cache: &'s FileSummaries<S>,
+        summaries: &'s FileSummaries<S>,
         summarise: &'s Summarise<'s, S>,
-        dependencies_of: Option<FileDependencies<'s>>,
+        dependencies: Option<FileDependencies<'s>>,
     ) -> Self {
         SummaryLookup {
             project,
-            summaries: cache,
+            summaries,
             summarise,
-            dependencies: dependencies_of,
+            dependencies,
             configuration: None,
             position: None,
             pass: Pass::Final,
@@ -240,10 +240,8 @@ impl<'s, S> SummaryLookup<'s, S> {
                 self.explore(dependencies_of, file, None);
                 Pass::Final
             }
-            Some(own_position) if self.summaries.order.position(file)?.component != own_position.component => {
-                Pass::Final
-            }
-            Some(own_position) if own_position.earlier_dependencies.iter().any(|earlier| earlier == file) => self.pass,
+            Some(own) if self.summaries.order.position(file)?.component != own.component => Pass::Final,
+            Some(own) if own.earlier_dependencies.iter().any(|earlier| earlier == file) => self.pass,
             Some(_) if self.pass == Pass::Final => Pass::Draft,
             Some(_) => return None,
         };
@@ -260,8 +258,8 @@ impl<'s, S> SummaryLookup<'s, S> {
         let own_digest = view.text_digest();
         if let Some(dependencies_of) = self.dependencies {
             self.explore(dependencies_of, view.path(), Some(view));
-            if let Some((bytes, summary)) = self.ordered_summary(view.path(), Pass::Final, Some(view))
-                && bytes == own_digest
+            if let Some((digest, summary)) = self.ordered_summary(view.path(), Pass::Final, Some(view))
+                && digest == own_digest
             {
                 return summary;
             }
@@ -294,28 +292,27 @@ impl<'s, S> SummaryLookup<'s, S> {
 
     /// Returns a file's summary, computed with a depth limit.
     fn depth_limited_summary(&self, file: &Path) -> Option<Arc<S>> {
-        let Some(files) = self.remaining_depth.checked_sub(1) else {
+        let Some(limit) = self.remaining_depth.checked_sub(1) else {
             limits::report!(MAX_SUMMARY_DEPTH);
             self.used_depth.store(LIMIT_REACHED, Ordering::Relaxed);
             return None;
         };
-        let key = (file.to_path_buf(), files);
-        let entry = self.summaries.depth_limited.get(&key).unwrap_or_else(|| self.compute_summary(file, files));
+        let key = (file.to_path_buf(), limit);
+        let entry = self.summaries.depth_limited.get(&key).unwrap_or_else(|| self.compute_summary(file, limit));
         self.used_depth.fetch_max(entry.depth.saturating_add(1), Ordering::Relaxed);
         entry.summary.get().clone()
     }
 
-    /// Computes the summary of a file with a remaining lookup depth of `files`.
-    fn compute_summary(&self, file: &Path, files: u8) -> Arc<DepthLimitedSummary<S>> {
-        let inner = SummaryLookup { remaining_depth: files, ..self.nested_lookup(None, self.pass) };
+    /// Computes the summary of a file with a remaining lookup depth of `limit`.
+    fn compute_summary(&self, file: &Path, limit: u8) -> Arc<DepthLimitedSummary<S>> {
+        let inner = SummaryLookup { remaining_depth: limit, ..self.nested_lookup(None, self.pass) };
         let summary = Traced::new(|| Some(Arc::new((self.summarise)(&self.project.read(file).ok()?, &inner))));
         let depth = inner.used_depth.into_inner();
         let entry = Arc::new(DepthLimitedSummary { summary, depth });
         // The result is the same for every limit that is at least the depth used.
-        let equivalent_limits = if depth == LIMIT_REACHED { files..files + 1 } else { depth..MAX_SUMMARY_DEPTH };
-        self.summaries
-            .depth_limited
-            .extend(equivalent_limits.map(|files| ((file.to_path_buf(), files), entry.clone())));
+        let equivalent_limits = if depth == LIMIT_REACHED { limit..limit + 1 } else { depth..MAX_SUMMARY_DEPTH };
+        let entries = equivalent_limits.map(|limit| ((file.to_path_buf(), limit), entry.clone()));
+        self.summaries.depth_limited.extend(entries);
         entry
     }
 }

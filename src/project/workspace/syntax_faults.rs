@@ -46,30 +46,20 @@ pub(super) fn syntax_faults(tree: &Tree, is_included: &dyn Fn() -> bool) -> Vec<
             && run.iter().any(|&(id, _)| stops_compiler(tree, tree.statements[id].span));
         for (index, &(id, reason)) in run.iter().enumerate() {
             let span = tree.statements[id].span;
-            let lowering_reason = file_reason(span)
+            let doubt = file_reason(span)
                 .or(is_deliberate.then_some(ReadingReason::Deliberate))
                 .or_else(|| statement_doubt(tree, id))
                 .or((index > 0).then_some(ReadingReason::Consequence));
-            faults.push(SyntaxFault {
-                rule: &rules::STATEMENT_NOT_UNDERSTOOD,
-                span,
-                message: reason.into(),
-                doubt: lowering_reason,
-            });
+            faults.push(SyntaxFault { rule: &rules::STATEMENT_NOT_UNDERSTOOD, span, message: reason.into(), doubt });
         }
     }
     // After the first fault of a unit, its nesting is only a guess.
     let mut faulty_units: FxHashSet<Option<UnitId>> = unparsed.iter().map(|&(id, _)| tree.unit_of[id]).collect();
     for (span, message, id) in unbalanced_statements(tree) {
         let is_first = faulty_units.insert(tree.unit_of[id]);
-        let lowering_reason =
+        let doubt =
             file_reason(span).or_else(|| nesting_doubt(tree, id)).or((!is_first).then_some(ReadingReason::Consequence));
-        faults.push(SyntaxFault {
-            rule: &rules::UNBALANCED_CONSTRUCT,
-            span,
-            message: message.into(),
-            doubt: lowering_reason,
-        });
+        faults.push(SyntaxFault { rule: &rules::UNBALANCED_CONSTRUCT, span, message: message.into(), doubt });
     }
     faults
 }

@@ -125,14 +125,8 @@ impl<'p> FileView<'p> {
     /// Returns this view, followed by a view for each non-primary preprocessor configuration of the file. Returns only
     /// this view if it is itself non-primary, or if only primary configurations are analysed.
     pub fn configurations(&self) -> Vec<FileView<'p>> {
-        let further_data = self.data.further_configurations.get_or_init(|| {
-            let limit = self.project.options().max_configurations;
-            if limit == 0 || !self.configuration().is_primary() || self.tree().source.inactive_spans.is_empty() {
-                return Vec::new();
-            }
-            let configurations = self.branch_model().additional_configurations(BranchScope::Code, limit);
-            configurations.into_iter().map(|configuration| self.in_configuration(configuration).data).collect()
-        });
+        let find = || self.further_views(BranchScope::Code).into_iter().map(|view| view.data).collect();
+        let further_data = self.data.further_configurations.get_or_init(find);
         let views = [&self.data].into_iter().chain(further_data);
         views.map(|data| FileView { project: self.project, data: Arc::clone(data) }).collect()
     }
@@ -141,15 +135,18 @@ impl<'p> FileView<'p> {
     /// A view is omitted if it includes a file that is not among [`FileView::all_texts`], because findings could not
     /// quote that file.
     pub fn declaration_configurations(&self) -> Vec<FileView<'p>> {
+        let mut views = self.further_views(BranchScope::Declarations);
+        views.retain(|view| view.texts().all().iter().all(|text| self.all_texts().find_by_path(&text.path).is_some()));
+        views
+    }
+
+    fn further_views(&self, scope: BranchScope) -> Vec<FileView<'p>> {
         let limit = self.project.options().max_configurations;
         if limit == 0 || !self.configuration().is_primary() || self.tree().source.inactive_spans.is_empty() {
             return Vec::new();
         }
-        let configurations = self.branch_model().additional_configurations(BranchScope::Declarations, limit);
-        let mut views: Vec<_> =
-            configurations.into_iter().map(|configuration| self.in_configuration(configuration)).collect();
-        views.retain(|view| view.texts().all().iter().all(|text| self.all_texts().find_by_path(&text.path).is_some()));
-        views
+        let configurations = self.branch_model().additional_configurations(scope, limit);
+        configurations.into_iter().map(|configuration| self.in_configuration(configuration)).collect()
     }
 
     /// Returns a view of the same text whose names have other meanings. `names` must belong to this view's tree.
@@ -170,10 +167,8 @@ impl<'p> FileView<'p> {
         let (path, bytes) = (self.data.path.clone(), Arc::clone(&self.data.bytes));
         let is_primary = *self.configuration() == Configuration::default();
         let primary = if is_primary { Arc::downgrade(&self.data) } else { self.data.primary.clone() };
-        FileView {
-            project: self.project,
-            data: Arc::new(ViewData { path, bytes, configuration, primary, ..ViewData::default() }),
-        }
+        let data = Arc::new(ViewData { path, bytes, configuration, primary, ..ViewData::default() });
+        FileView { project: self.project, data }
     }
 
     /// Returns the conditions of the file's preprocessor branches.
@@ -213,18 +208,13 @@ impl<'p> FileView<'p> {
     pub fn added_statements(&self) -> Option<Vec<StatementId>> {
         let primary = (!self.configuration().is_primary()).then(|| self.primary())?;
         let (old, new) = (&primary.tree().source, &self.tree().source);
-        let primary_statements: FxHashSet<_> =
+        let existing: FxHashSet<_> =
             old.statements.iter().map(|statement| (statement.span, old.text(statement))).collect();
         let translate = old.texts.span_converter(&new.texts);
         let statements = self.tree().statements.indices().zip(&new.statements);
-        Some(
-            statements
-                .filter(|(_, statement)| {
-                    !primary_statements.contains(&(translate(statement.span), new.text(statement)))
-                })
-                .map(|entry| entry.0)
-                .collect(),
-        )
+        let added =
+            statements.filter(|(_, statement)| !existing.contains(&(translate(statement.span), new.text(statement))));
+        Some(added.map(|(id, _)| id).collect())
     }
 
     /// Returns the view of the same text in the primary configuration.

@@ -41,9 +41,9 @@ impl Dominators {
     }
 
     /// Returns whether `block` dominates `other_block`. A block dominates itself.
-    pub(super) fn dominates(&self, block: BlockId, other_block: BlockId) -> bool {
+    pub(super) fn dominates(&self, block: BlockId, other: BlockId) -> bool {
         let (first, last) = self.interval[block];
-        (first..=last).contains(&self.preorder(other_block))
+        (first..=last).contains(&self.preorder(other))
     }
 
     pub(super) fn frontier(&self, block: BlockId) -> &[BlockId] {
@@ -236,14 +236,8 @@ mod tests {
         for block in flow.blocks.indices() {
             let reachability = reachable_avoiding(&flow, &starts, block);
             dominates.push(reachability.iter().map(|is_reached| !is_reached).collect());
-            for other_block in flow.blocks.indices() {
-                prop_assert_eq!(
-                    dominators.dominates(block, other_block),
-                    dominates[block][other_block],
-                    "{:?} {:?}",
-                    block,
-                    other_block
-                );
+            for other in flow.blocks.indices() {
+                prop_assert_eq!(dominators.dominates(block, other), dominates[block][other], "{:?} {:?}", block, other);
             }
         }
         for block in flow.blocks.indices() {

@@ -3,10 +3,9 @@
 use std::fmt::Write;
 
 use camfort_syntax::{StatementId, Tree};
-use petgraph::graph::NodeIndex;
 
 use super::position::FlowPosition;
-use super::{InductionVariable, ReachingDefinition, UnitFlow};
+use super::{BlockId, InductionVariable, ReachingDefinition, UnitFlow};
 use crate::names::Resolved;
 
 /// Formats a unit's blocks with their successors, its loops with their induction variables, and the definitions that
@@ -26,8 +25,7 @@ fn write_flow(text: &mut String, tree: &Tree, resolved: &Resolved, flow: &UnitFl
     let line_at = |position: FlowPosition| line(flow.statements[position]);
     let name = |symbol| tree.names.text(resolved.symbol(symbol).name);
     for (index, block) in flow.control.blocks.iter().enumerate() {
-        let mut next: Vec<usize> =
-            flow.control.graph.neighbors(NodeIndex::new(index)).map(|node| node.index()).collect();
+        let mut next: Vec<usize> = flow.control.successors(BlockId::new(index)).map(BlockId::index).collect();
         next.sort_unstable();
         writeln!(text, "block {index}: lines {}-{} -> {next:?}", line_at(block.first), line_at(block.last))?;
     }
@@ -36,25 +34,16 @@ fn write_flow(text: &mut String, tree: &Tree, resolved: &Resolved, flow: &UnitFl
         let describe = |variable: &InductionVariable| format!("{} step {}", name(variable.symbol), step(variable.step));
         let variables: Vec<String> = flow_loop.variables.iter().map(describe).collect();
         let parent = flow_loop.parent.map_or(String::new(), |parent| format!(" in loop {parent:?}"));
-        writeln!(
-            text,
-            "loop {index}: lines {}-{}{parent}: {}",
-            line(flow_loop.header),
-            line(flow_loop.last_statement),
-            variables.join(", ")
-        )?;
+        let (first, last) = (line(flow_loop.header), line(flow_loop.last_statement));
+        writeln!(text, "loop {index}: lines {first}-{last}{parent}: {}", variables.join(", "))?;
     }
     for (index, usage) in flow.effects.uses.iter().enumerate() {
         let line =
             |reaching: ReachingDefinition| line_at(flow.effects.definitions[reaching.definition].position).to_string();
         let lines: Vec<String> = flow.reaching_definitions(index).into_iter().map(line).collect();
         let variable = name(flow.effects.variables.symbol(usage.variable));
-        writeln!(
-            text,
-            "use of {variable} in line {}: defined in lines [{}]",
-            line_at(usage.position),
-            lines.join(", ")
-        )?;
+        let use_line = line_at(usage.position);
+        writeln!(text, "use of {variable} in line {use_line}: defined in lines [{}]", lines.join(", "))?;
     }
     Ok(())
 }

@@ -42,11 +42,9 @@ impl Variables {
     /// Returns the variable with this base name and these components, if the unit mentions it.
     pub fn get(&self, symbol: SymbolId, components: Vec<Name>) -> Option<VariableId> {
         if components.is_empty() {
-            self.by_symbol.get(&symbol)
-        } else {
-            self.by_component_path.get(&(symbol, components))
+            return self.by_symbol.get(&symbol).copied();
         }
-        .copied()
+        self.by_component_path.get(&(symbol, components)).copied()
     }
 
     /// Returns the symbol of a variable's base name: `d` for `d%x`.
@@ -232,24 +230,18 @@ impl Effects {
         for (id, &(base, _)) in self.variables.keys.iter_enumerated() {
             by_base.entry(base).or_default().push(id);
         }
-        let mut implied_definitions = Vec::new();
+        let mut implied = Vec::new();
         for definition in &self.definitions {
             let (base, path) = &self.variables.keys[definition.variable];
-            for &other_variable in
-                by_base.get(base).into_iter().flatten().filter(|&&candidate| candidate != definition.variable)
-            {
-                let other_path = &self.variables.keys[other_variable].1;
+            for &variable in by_base.get(base).into_iter().flatten().filter(|&&other| other != definition.variable) {
+                let other_path = &self.variables.keys[variable].1;
                 let is_part = other_path.starts_with(path);
                 if is_part || path.starts_with(other_path) {
-                    implied_definitions.push(Definition {
-                        variable: other_variable,
-                        kills: definition.kills && is_part,
-                        ..*definition
-                    });
+                    implied.push(Definition { variable, kills: definition.kills && is_part, ..*definition });
                 }
             }
         }
-        self.definitions.extend(implied_definitions);
+        self.definitions.extend(implied);
         self.definitions.sort_by_key(|definition| definition.position);
     }
 }

@@ -54,9 +54,9 @@ pub fn early_exits(
         for target in control.successors(id) {
             let position = control.blocks[target].first;
             for &index in open.iter().rev() {
-                let LoopRange { first, last: end, is_do } = loops[index];
+                let LoopRange { first, last, is_do } = loops[index];
                 // An exit that is already recorded is recorded for the outer loops too.
-                if (first..=end).contains(&position) || exits[index].targets.contains(&target) {
+                if (first..=last).contains(&position) || exits[index].targets.contains(&target) {
                     break;
                 }
                 if !is_do || block.first != first {
@@ -84,9 +84,7 @@ pub fn do_loop_exits(
 ) -> FxHashMap<StatementId, EarlyExits> {
     let is_do = |candidate: &&Loop| matches!(tree.statements[candidate.header].kind, StatementKind::Do { .. });
     let loops = nest.loops.iter().filter(is_do);
-    let repetitions: Vec<_> = loops
-        .clone()
-        .map(|do_loop| LoopRange { first: do_loop.first_position, last: do_loop.last_position, is_do: true })
-        .collect();
-    loops.map(|do_loop| do_loop.header).zip(early_exits(tree, statements, control, &repetitions)).collect()
+    let range = |do_loop: &Loop| LoopRange { first: do_loop.first_position, last: do_loop.last_position, is_do: true };
+    let ranges: Vec<_> = loops.clone().map(range).collect();
+    loops.map(|do_loop| do_loop.header).zip(early_exits(tree, statements, control, &ranges)).collect()
 }

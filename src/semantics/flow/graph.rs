@@ -51,9 +51,8 @@ impl ControlFlow {
 
     /// Returns the blocks from which control can pass directly to `block`.
     pub fn predecessors(&self, block: BlockId) -> impl Iterator<Item = BlockId> + '_ {
-        self.graph
-            .neighbors_directed(NodeIndex::new(block.index()), petgraph::Direction::Incoming)
-            .map(|node| BlockId::new(node.index()))
+        let nodes = self.graph.neighbors_directed(NodeIndex::new(block.index()), petgraph::Direction::Incoming);
+        nodes.map(|node| BlockId::new(node.index()))
     }
 
     /// Returns the positions of the statements in the given blocks, in order.
@@ -96,8 +95,8 @@ impl ControlFlow {
                     continue;
                 }
                 order.push((block, from));
-                let next = self.graph.neighbors(NodeIndex::new(block.index())).map(|node| BlockId::new(node.index()));
-                pending.extend(next.filter(|&next| !is_visited[next]).map(|next| (next, Some(block))));
+                pending
+                    .extend(self.successors(block).filter(|&next| !is_visited[next]).map(|next| (next, Some(block))));
             }
         }
         order
@@ -122,8 +121,7 @@ pub(super) fn control_flow(
     // A loop begins a block even if it has no back edge.
     loops.loops.iter().for_each(|flow_loop| leader[flow_loop.first_position] = true);
     for (position, targets) in successors.iter_enumerated() {
-        let falls_through = targets.as_slice() == [position + 1];
-        if falls_through {
+        if targets.as_slice() == [position + 1] {
             continue;
         }
         for &target in targets {
@@ -218,31 +216,15 @@ impl Successors<'_> {
         construct: ConstructId,
         shape: &Construct,
     ) -> NextPositions {
-        match shape.kind {
-            ConstructKind::If | ConstructKind::SelectCase | ConstructKind::SelectRank | ConstructKind::SelectType => {
-                self.header_successors(id, shape)
-            }
-            ConstructKind::Do => {
-                let is_infinite = matches!(&statement.kind, StatementKind::Do { control: DoControl::Forever, .. });
-                let mut targets = smallvec![self.position(id) + 1];
-                if !is_infinite {
-                    targets.extend(self.after_construct(construct));
-                }
-                targets
-            }
-            ConstructKind::Associate
-            | ConstructKind::Block
-            | ConstructKind::ChangeTeam
-            | ConstructKind::Critical
-            | ConstructKind::DerivedType
-            | ConstructKind::Enum
-            | ConstructKind::Forall
-            | ConstructKind::Interface
-            | ConstructKind::Map
-            | ConstructKind::Structure
-            | ConstructKind::Union
-            | ConstructKind::Where => smallvec![self.position(id) + 1],
+        if !is_sequential(shape.kind) {
+            return self.header_successors(id, shape);
         }
+        let is_infinite = matches!(&statement.kind, StatementKind::Do { control: DoControl::Forever, .. });
+        let mut targets = smallvec![self.position(id) + 1];
+        if shape.kind == ConstructKind::Do && !is_infinite {
+            targets.extend(self.after_construct(construct));
+        }
+        targets
     }
 
     /// Returns the successors of a header of a branching construct: its own body, and the next header or the end of the
@@ -357,16 +339,12 @@ impl Successors<'_> {
     /// successor is the loop's header. If the next statement begins another branch, it is the end of that construct.
     /// Otherwise it is the next position.
     fn fall_through(&self, position: FlowPosition, id: StatementId) -> NextPositions {
-        let mut enclosing_construct = self.tree.construct_of[id];
-        while let Some(construct) = enclosing_construct {
+        let ends_here = |&construct: &ConstructId| self.tree.constructs[construct].last == id;
+        for construct in self.enclosing_constructs(id).take_while(ends_here) {
             let shape = &self.tree.constructs[construct];
-            if shape.last != id {
-                break;
-            }
             if shape.kind == ConstructKind::Do && shape.end.is_none() {
                 return self.next_iteration(construct);
             }
-            enclosing_construct = shape.parent;
         }
         self.skip_later_branches(position + 1)
     }
@@ -393,19 +371,14 @@ impl Successors<'_> {
     /// Returns the successor of a whole construct: the next statement, or the header of a loop that ends at the same
     /// statement.
     fn after_construct(&self, construct: ConstructId) -> NextPositions {
-        let shape = &self.tree.constructs[construct];
-        let mut outer = shape.parent;
-        while let Some(current) = outer {
-            let enclosing = &self.tree.constructs[current];
-            if enclosing.last != shape.last {
-                break;
-            }
-            if enclosing.kind == ConstructKind::Do {
-                return self.next_iteration(current);
-            }
-            outer = enclosing.parent;
+        let constructs = &self.tree.constructs;
+        let last = constructs[construct].last;
+        let enclosing = std::iter::successors(constructs[construct].parent, |&outer| constructs[outer].parent);
+        let mut ending_here = enclosing.take_while(|&outer| constructs[outer].last == last);
+        match ending_here.find(|&outer| constructs[outer].kind == ConstructKind::Do) {
+            Some(outer_loop) => self.next_iteration(outer_loop),
+            None => self.skip_later_branches(self.position(last + 1)),
         }
-        self.skip_later_branches(self.position(shape.last + 1))
     }
 
     /// Returns the loop that CYCLE continues: the loop with the given construct name, or else the innermost loop.

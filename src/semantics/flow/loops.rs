@@ -93,36 +93,27 @@ pub(super) fn loops(
     let mut nest = LoopNest { innermost: IndexVec::with_capacity(statements.len()), ..LoopNest::default() };
     let mut open: Vec<LoopId> = Vec::new();
     for (first, &id) in statements.iter_enumerated() {
-        while open.last().is_some_and(|&innermost| nest.loops[innermost].last_statement < id) {
-            open.pop();
-        }
+        while open.pop_if(|innermost| nest.loops[*innermost].last_statement < id).is_some() {}
         nest.innermost.push(open.last().copied());
         let statement = &tree.statements[id];
-        let is_single_statement = matches!(statement.kind, StatementKind::Forall { .. });
-        let last = match last_loop_statement(tree, id) {
-            Some(last) => last,
-            None if is_single_statement => id,
-            None => continue,
-        };
-        let (variables, sequential) = induction_variables(tree, resolved, id, &statement.kind);
+        let is_single_statement = is_one_line(&statement.kind);
+        let Some(last) = last_loop_statement(tree, id).or(is_single_statement.then_some(id)) else { continue };
+        let (variables, is_sequential) = induction_variables(tree, resolved, id, &statement.kind);
         let parent = open.last().copied();
         let depth = parent.map_or(0, |parent: LoopId| nest.loops[parent].depth) + 1;
         let end = statements.as_raw_slice().partition_point(|&candidate| candidate <= last).max(first.index() + 1) - 1;
-        let end = FlowPosition::new(end);
         let new = nest.loops.push(Loop {
             header: id,
             last_statement: last,
             first_position: first,
-            last_position: end,
+            last_position: FlowPosition::new(end),
             parent,
             depth,
             variables,
-            is_sequential: sequential,
+            is_sequential,
         });
         if is_single_statement {
-            if let Some(slot) = nest.innermost.last_mut() {
-                *slot = Some(new);
-            }
+            nest.innermost[first] = Some(new);
         } else {
             open.push(new);
         }
@@ -144,26 +135,18 @@ fn induction_variables(
     id: StatementId,
     kind: &StatementKind,
 ) -> (Vec<InductionVariable>, bool) {
-    let step_of = |step: Option<&Expression>| match step {
-        None => Some(1),
-        Some(step) => constant_step(tree, resolved, id, step),
-    };
+    let step_of = |step: Option<&Expression>| step.map_or(Some(1), |step| constant_step(tree, resolved, id, step));
     let header_variables = |header: &ConcurrentHeader| {
         let variables = header.controls.iter().filter_map(|control| {
-            Some(InductionVariable {
-                symbol: resolved.symbol_at(id + usize::from(!is_one_line(kind)), control.variable.name)?,
-                step: step_of(control.step.as_ref()),
-            })
+            let symbol = resolved.symbol_at(id + usize::from(!is_one_line(kind)), control.variable.name)?;
+            Some(InductionVariable { symbol, step: step_of(control.step.as_ref()) })
         });
         variables.collect()
     };
     if let StatementKind::Do { control: DoControl::Counted { variable, step, .. }, .. } = kind {
-        let variable = variable
-            .as_name()
-            .and_then(|name| resolved.symbol_at(id, name.name))
-            .map(|symbol| InductionVariable { symbol, step: step_of(step.as_deref()) })
-            .filter(|variable| variable.step != Some(0));
-        return (variable.into_iter().collect(), true);
+        let symbol = variable.as_name().and_then(|name| resolved.symbol_at(id, name.name));
+        let variable = symbol.map(|symbol| InductionVariable { symbol, step: step_of(step.as_deref()) });
+        return (variable.into_iter().filter(|variable| variable.step != Some(0)).collect(), true);
     }
     if let StatementKind::Do { control: DoControl::Concurrent(header), .. }
     | StatementKind::ForallConstruct(header)

@@ -141,10 +141,8 @@ impl UnitFlow {
     pub fn changes_in(&self, id: LoopId, symbol: SymbolId) -> bool {
         let positions = self.positions_of(id);
         let index = self.effects.changes.partition_point(|&change| change < (symbol, *positions.start()));
-        self.effects
-            .changes
-            .get(index)
-            .is_some_and(|&(changed_symbol, position)| changed_symbol == symbol && positions.contains(&position))
+        let next_change = self.effects.changes.get(index);
+        next_change.is_some_and(|&(changed, position)| changed == symbol && positions.contains(&position))
     }
 
     /// Returns the variables and arrays that may change inside a loop.
@@ -167,15 +165,9 @@ impl UnitFlow {
         let header = self.control.block_of[*positions.start()];
         let (first, last) = (self.control.block_of[from], self.control.block_of[to]);
         // The definitions are sorted by position.
-        let kills: Vec<FlowPosition> = self
-            .values
-            .definitions
-            .items(variable)
-            .iter()
-            .map(|&definition| self.effects.definitions[definition])
-            .filter(|definition| definition.kills)
-            .map(|definition| definition.position)
-            .collect();
+        let definitions = self.values.definitions.items(variable).iter().map(|&id| self.effects.definitions[id]);
+        let kills: Vec<FlowPosition> =
+            definitions.filter(|definition| definition.kills).map(|kill| kill.position).collect();
         let is_killed_between = |from: FlowPosition, to: FlowPosition| {
             let first = kills.partition_point(|&position| position <= from);
             kills.get(first).is_some_and(|&position| position < to)
@@ -189,15 +181,11 @@ impl UnitFlow {
         let mut defining = FixedBitSet::with_capacity(self.control.blocks.len());
         kills.iter().for_each(|&position| defining.insert(self.control.block_of[position].index()));
         let mut visited = FixedBitSet::with_capacity(self.control.blocks.len());
+        let before_last = FlowPosition::from_raw(self.control.blocks[last].first.raw().saturating_sub(1));
         let mut pending = vec![first];
         while let Some(block) = pending.pop() {
             for next in self.control.successors(block) {
-                if next == last
-                    && !is_killed_between(
-                        FlowPosition::from_raw(self.control.blocks[last].first.raw().saturating_sub(1)),
-                        to,
-                    )
-                {
+                if next == last && !is_killed_between(before_last, to) {
                     return true;
                 }
                 if next == header {
@@ -217,8 +205,7 @@ impl UnitFlow {
         &self,
         innermost: Option<LoopId>,
     ) -> impl Iterator<Item = (LoopId, InductionVariable)> + '_ {
-        self.loops
-            .self_and_ancestors(innermost)
-            .flat_map(|id| self.loops.loops[id].variables.iter().map(move |&variable| (id, variable)))
+        let loops = self.loops.self_and_ancestors(innermost);
+        loops.flat_map(|id| self.loops.loops[id].variables.iter().map(move |&variable| (id, variable)))
     }
 }

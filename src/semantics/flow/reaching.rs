@@ -39,16 +39,13 @@ impl UnitFlow {
     pub fn reaching_at_most(&self, index: usize, limit: usize) -> Option<Vec<ReachingDefinition>> {
         let usage = self.effects.uses[index];
         let scope = self.loops.innermost(usage.position);
-        let mut definitions = Vec::new();
-        match self.values.value_by_use[index] {
-            None => {}
-            Some(value) => match self.values.all[value] {
-                SsaValue::Defined(definition) => definitions.push(self.reaching_definition(definition, scope)),
-                SsaValue::MaybeDefined(..) | SsaValue::Phi(..) => {
-                    definitions = self.collect_definitions(usage.variable, value, scope, limit)
-                }
-            },
-        }
+        let Some(value) = self.values.value_by_use[index] else { return Some(Vec::new()) };
+        let mut definitions = match self.values.all[value] {
+            SsaValue::Defined(definition) => vec![self.reaching_definition(definition, scope)],
+            SsaValue::MaybeDefined(..) | SsaValue::Phi(..) => {
+                self.collect_definitions(usage.variable, value, scope, limit)
+            }
+        };
         definitions.sort_unstable();
         (definitions.len() <= limit).then_some(definitions)
     }
@@ -93,19 +90,18 @@ impl UnitFlow {
                 SsaValue::Phi(block, edges) => {
                     let scope = self.common_loop_with_block(scope, block);
                     let outer_scope = self.loop_before_block(scope, block);
-                    self.values
-                        .incoming_edges(edges)
-                        .iter()
-                        .for_each(|&(from, value)| push(value, self.common_loop_with_block(outer_scope, from)));
+                    for &(from, value) in self.values.incoming_edges(edges) {
+                        push(value, self.common_loop_with_block(outer_scope, from));
+                    }
                 }
             }
         }
         definitions
     }
 
-    /// Calls `on_definition` with the definitions that reach a use through SSA values that are not yet in `visited`, in any
-    /// order. The visited values are added to `visited`, so that many uses can be processed in linear time. Returns the
-    /// number of values visited.
+    /// Calls `on_definition` with the definitions that reach a use through SSA values that are not yet in `visited`, in
+    /// any order. The visited values are added to `visited`, so that many uses can be processed in linear time. Returns
+    /// the number of values visited.
     pub fn for_each_unvisited_definition(
         &self,
         index: usize,
@@ -124,11 +120,8 @@ impl UnitFlow {
                     next = before.filter(|value| !visited.put(value.index()));
                 }
                 SsaValue::Phi(_, edges) => {
-                    for &(_, value) in self.values.incoming_edges(edges) {
-                        if !visited.put(value.index()) {
-                            pending.push(value);
-                        }
-                    }
+                    let incoming = self.values.incoming_edges(edges).iter().map(|&(_, value)| value);
+                    pending.extend(incoming.filter(|value| !visited.put(value.index())));
                 }
             }
         }
@@ -172,11 +165,7 @@ impl UnitFlow {
     /// Returns the innermost loop that contains both the loop `scope` and the statement at `position`. A loop's header
     /// counts as part of the loop.
     fn common_loop(&self, scope: Option<LoopId>, position: FlowPosition) -> Option<LoopId> {
-        let mut current = scope;
-        while let Some(id) = current.filter(|&id| !self.positions_of(id).contains(&position)) {
-            current = self.loops.loops[id].parent;
-        }
-        current
+        self.loops.self_and_ancestors(scope).find(|&id| self.positions_of(id).contains(&position))
     }
 
     fn common_loop_with_block(&self, scope: Option<LoopId>, block: BlockId) -> Option<LoopId> {
@@ -225,10 +214,8 @@ mod tests {
         let index = uses.into_iter().find(is_named).expect("the line uses the variable");
         let line_of =
             |reaching: &super::ReachingDefinition| flow.effects.definitions[reaching.definition].position.index();
-        flow.reaching_definitions(index)
-            .iter()
-            .map(|reaching| (line_of(reaching), reaching.scope.map(|id| id.index())))
-            .collect()
+        let definitions = flow.reaching_definitions(index);
+        definitions.iter().map(|reaching| (line_of(reaching), reaching.scope.map(|id| id.index()))).collect()
     }
 
     #[test]
@@ -267,24 +254,13 @@ mod tests {
     fn loops_nest_and_count() {
         let (tree, resolved, flow) =
             flow("do j = n, 1, -2\ndo concurrent (i = 1:n, k = 1:n)\nm = i\nend do\ndo while (m > 0)\nend do\nend do");
-        let loops: Vec<_> =
-            flow.loops
-                .loops
-                .iter()
-                .map(|flow_loop| {
-                    let counters = flow_loop.variables.iter().map(|counter| {
-                        (tree.names.text(resolved.symbol(counter.symbol).name), counter.step.unwrap_or(0))
-                    });
-                    (
-                        flow_loop.first_position.index(),
-                        flow_loop.last_position.index(),
-                        flow_loop.parent.map(|parent| parent.index()),
-                        flow_loop.depth,
-                        flow_loop.is_sequential,
-                        counters.collect::<Vec<_>>(),
-                    )
-                })
-                .collect();
+        let name = |symbol| tree.names.text(resolved.symbol(symbol).name);
+        let loops = Vec::from_iter(flow.loops.loops.iter().map(|flow_loop| {
+            let counters = flow_loop.variables.iter().map(|counter| (name(counter.symbol), counter.step.unwrap_or(0)));
+            let (first, last) = (flow_loop.first_position.index(), flow_loop.last_position.index());
+            let parent = flow_loop.parent.map(|parent| parent.index());
+            (first, last, parent, flow_loop.depth, flow_loop.is_sequential, counters.collect::<Vec<_>>())
+        }));
         assert_eq!(
             loops,
             [

@@ -80,11 +80,7 @@ pub fn associated_element<'t>(
 /// Resolves aliases: an associate name of a whole variable, or a second name of a module variable, maps to that
 /// variable.
 pub fn canonical_symbol(resolved: &Resolved, symbol: SymbolId) -> SymbolId {
-    let symbol = if let SymbolKind::AssociateName { whole_variable: Some(variable), .. } = resolved.symbol(symbol).kind
-    {
-        variable
-    } else {
-        symbol
-    };
+    let kind = &resolved.symbol(symbol).kind;
+    let symbol = if let &SymbolKind::AssociateName { whole_variable: Some(id), .. } = kind { id } else { symbol };
     resolved.symbol(symbol).same_as.unwrap_or(symbol)
 }

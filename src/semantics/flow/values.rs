@@ -74,12 +74,10 @@ pub(super) fn build_ssa(flow: &ControlFlow, dominators: &Dominators, effects: &E
     values.all.reserve(2 * effects.definitions.len());
     values.incoming_edges.reserve(2 * effects.definitions.len());
     let count = effects.variables.len();
-    let definitions = Grouped::new(
-        count,
-        effects.definitions.iter().map(|definition| definition.variable).zip((0..).map(DefinitionId::new)),
-    );
+    let defined = effects.definitions.iter().map(|definition| definition.variable);
+    let definitions = Grouped::new(count, defined.zip((0..).map(DefinitionId::new)));
     let uses: Grouped<VariableId, u32> = Grouped::new(count, effects.uses.iter().map(|usage| usage.variable).zip(0..));
-    let mut work = SsaBuilder {
+    let mut builder = SsaBuilder {
         flow,
         dominators,
         effects,
@@ -93,9 +91,9 @@ pub(super) fn build_ssa(flow: &ControlFlow, dominators: &Dominators, effects: &E
         pending: Vec::new(),
     };
     for variable in (0..count).map(VariableId::new) {
-        work.definitions = definitions.items(variable);
-        if !work.definitions.is_empty() && !uses.items(variable).is_empty() {
-            work.build(uses.items(variable), &mut values);
+        builder.definitions = definitions.items(variable);
+        if !builder.definitions.is_empty() && !uses.items(variable).is_empty() {
+            builder.build(uses.items(variable), &mut values);
         }
         values.ends.push(values.all.len());
     }
@@ -135,8 +133,8 @@ struct SsaBuilder<'a> {
     site_by_block: IndexVec<BlockId, Option<u32>>,
     /// The worklist of blocks whose dominance frontier has not been visited yet.
     worklist: Vec<BlockId>,
-    /// While `nearest_sites` is being built, the indices in `sites` of the blocks that dominate the current block, outermost
-    /// first.
+    /// While `nearest_sites` is being built, the indices in `sites` of the blocks that dominate the current block,
+    /// outermost first.
     dominating_sites: Vec<u32>,
     /// A table for finding the nearest block in `sites` that dominates a given block. Each entry is a preorder number,
     /// with the index in `sites` that applies from that number on. The entries are sorted, and the last of several
@@ -215,7 +213,7 @@ impl SsaBuilder<'_> {
         self.pop_finished_sites(u32::MAX);
     }
 
-    /// Pops from `dominating_sites` the blocks that do not dominate any block whose preorder number is `number` or greater.
+    /// Pops from `dominating_sites` the blocks that dominate no block whose preorder number is `number` or greater.
     fn pop_finished_sites(&mut self, number: u32) {
         while let Some(&inner) = self.dominating_sites.last() {
             let (_, last) = self.dominators.interval(self.sites[inner as usize].block);
@@ -236,9 +234,10 @@ impl SsaBuilder<'_> {
                 let position = self.effects.uses[use_index as usize].position;
                 let block = self.flow.block_of[position];
                 let defined = self.position(self.definitions[0]);
-                match self.block(0) == block {
-                    true => defined < position,
-                    false => self.dominators.dominates(self.block(0), block),
+                if self.block(0) == block {
+                    defined < position
+                } else {
+                    self.dominators.dominates(self.block(0), block)
                 }
             })
     }
@@ -253,12 +252,8 @@ impl SsaBuilder<'_> {
             for &join in self.dominators.frontier(block) {
                 let site_index = *self.site_by_block[join].get_or_insert_with(|| {
                     self.worklist.push(join);
-                    self.sites.push(DefiningBlock {
-                        block: join,
-                        has_phi: false,
-                        definitions: 0..0,
-                        dominating_site: None,
-                    });
+                    let site = DefiningBlock { block: join, has_phi: false, definitions: 0..0, dominating_site: None };
+                    self.sites.push(site);
                     self.sites.len() as u32 - 1
                 });
                 self.sites[site_index as usize].has_phi = true;

@@ -46,15 +46,12 @@ fn merge_module(variants: Vec<ModuleSummary>) -> ModuleSummary {
         }
         let old_count = symbols.declarations.len() as u32;
         let positions = symbols.add(variant.symbols, &numbers);
-        merged.mention_order.extend(
-            variant.mention_order.iter().map(|&index| positions[index as usize]).filter(|&new| new >= old_count),
-        );
+        let mentioned = variant.mention_order.iter().map(|&index| positions[index as usize]);
+        merged.mention_order.extend(mentioned.filter(|&new| new >= old_count));
         for (name, is_private) in variant.access.is_private_by_name {
             *merged.access.is_private_by_name.entry(name).or_insert(true) &= is_private;
         }
-        variant
-            .external_functions
-            .retain(|new| merged.external_functions.iter().all(|existing| existing.name != new.name));
+        variant.external_functions.retain(|new| merged.external_functions.iter().all(|old| old.name != new.name));
         merged.external_functions.extend(variant.external_functions);
         merged.access.default_private |= variant.access.default_private;
         merged.is_incomplete |= variant.is_incomplete;
@@ -107,17 +104,11 @@ fn map_type_indices(
 ) -> HashMap<u32, u32> {
     let old_count = merged.len();
     let number = |declared: &DeclaredDerivedType<String>| {
-        let existing_position =
-            merged[..old_count].iter().position(|candidate| declared.name.is_some() && candidate.name == declared.name);
-        existing_position.unwrap_or_else(|| {
+        let existing = merged[..old_count].iter().position(|old| declared.name.is_some() && old.name == declared.name);
+        existing.unwrap_or_else(|| {
             let (name, parent) = (declared.name.clone(), declared.parent.clone());
-            merged.push(DeclaredDerivedType {
-                name,
-                parent,
-                components: Vec::new(),
-                bindings: Vec::new(),
-                is_incomplete: false,
-            });
+            let (components, bindings) = (Vec::new(), Vec::new());
+            merged.push(DeclaredDerivedType { name, parent, components, bindings, is_incomplete: false });
             merged.len() - 1
         }) as u32
     };
@@ -161,8 +152,8 @@ impl MergedDeclarations {
     }
 }
 
-/// Replaces each property of `merged` that differs from `variant` by "unknown". Returns false if the two declarations have
-/// nothing useful in common.
+/// Replaces each property of `merged` that differs from `variant` by "unknown". Returns false if the two declarations
+/// have nothing useful in common.
 fn keep_common_part(merged: &mut Declared<String>, variant: &Declared<String>) -> bool {
     match (&mut merged.kind, &variant.kind) {
         (merged_kind, variant_kind) if *merged_kind == *variant_kind => {}

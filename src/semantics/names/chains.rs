@@ -39,15 +39,15 @@ impl ScopeIndex {
             };
             gates.push(gate);
         }
-        let mut last_inside: IndexVec<ScopeId, ScopeId> = scopes.all.indices().collect();
+        let mut last_nested_link: IndexVec<ScopeId, ScopeId> = scopes.all.indices().collect();
         for id in scopes.all.indices().rev() {
             if gates[id] != id
                 && let Some(parent) = scopes.all[id].parent
             {
-                last_inside[parent] = last_inside[parent].max(last_inside[id]);
+                last_nested_link[parent] = last_nested_link[parent].max(last_nested_link[id]);
             }
         }
-        ScopeIndex { gates, last_nested_link: last_inside, owners_by_name: FxHashMap::default() }
+        ScopeIndex { gates, last_nested_link, owners_by_name: FxHashMap::default() }
     }
 
     /// Records that a scope owns a symbol with this name.
@@ -60,9 +60,9 @@ impl ScopeIndex {
         }
     }
 
-    /// Returns the innermost symbol that `find_in_scope` finds for a name, searching outward from `scope`. The search stops at
-    /// the nearest program unit or construct that imports or hides names (a gate). If it fails, the error holds that
-    /// scope.
+    /// Returns the innermost symbol that `find_in_scope` finds for a name, searching outward from `scope`. The search
+    /// stops at the nearest program unit or construct that imports or hides names (a gate). If it fails, the error
+    /// holds that scope.
     pub(super) fn find<T>(
         &self,
         scopes: &Scopes,

@@ -312,10 +312,7 @@ impl Resolution<'_> {
         };
         let name = match (&selector.name, &selector.selector.kind) {
             (Some(name), _) => *name,
-            (None, ExpressionKind::Reference(Reference { parts })) => match parts.as_slice() {
-                [part] => part.name,
-                _ => return,
-            },
+            (None, ExpressionKind::Reference(Reference { parts })) if parts.len() == 1 => parts[0].name,
             _ => return,
         };
         let (shape, type_) = self.resolved.shape_and_type(tree, outer, &selector.selector);
@@ -339,14 +336,12 @@ impl Resolution<'_> {
             shape.rank > 0 || shape.bounds.is_empty() && is_assumed_rank(&self.resolved, selector_symbol)
         });
         // Nested associations all point directly to the underlying variable.
-        let outer = selector_symbol.map(|id| &self.resolved.symbol(id).kind);
-        let underlying_variable = if let Some(&SymbolKind::AssociateName { whole_variable: Some(id), .. }) = outer {
-            Some(id)
-        } else {
-            selector_symbol
-        };
-        let kind = SymbolKind::AssociateName { statement, index, whole_variable: underlying_variable };
-        let facts = EntityProperties { kind, type_, shape, ..EntityProperties::unknown() };
-        self.add_symbol(opened, name.name, facts, Properties::default(), Some(name.span));
+        let whole_variable = selector_symbol.map(|id| {
+            let kind = &self.resolved.symbol(id).kind;
+            if let &SymbolKind::AssociateName { whole_variable: Some(variable), .. } = kind { variable } else { id }
+        });
+        let kind = SymbolKind::AssociateName { statement, index, whole_variable };
+        let properties = EntityProperties { kind, type_, shape, ..EntityProperties::unknown() };
+        self.add_symbol(opened, name.name, properties, Properties::default(), Some(name.span));
     }
 }

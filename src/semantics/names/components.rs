@@ -47,8 +47,7 @@ impl Resolution<'_> {
         let mut missing: Vec<Name> = type_names.into_iter().filter(missing).map(|(_, name)| name).collect();
         missing.sort_unstable();
         for name in missing {
-            let title = || self.tree.names.text(name).to_owned();
-            self.resolved.placeholder_types.intern(PlaceholderKey::Named(name), title);
+            self.add_placeholder_type(PlaceholderKey::Named(name));
         }
     }
 
@@ -57,8 +56,7 @@ impl Resolution<'_> {
         if let Some(name) = derived_type_name(type_)
             && self.view(scope).derived_type(&name).is_none()
         {
-            let title = || self.tree.names.text(name).to_owned();
-            self.resolved.placeholder_types.intern(PlaceholderKey::Named(name), title);
+            self.add_placeholder_type(PlaceholderKey::Named(name));
         }
     }
 

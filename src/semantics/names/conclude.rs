@@ -92,12 +92,11 @@ impl Resolution<'_> {
         } else {
             None
         };
-        let symbol = &mut self.resolved.symbols[id];
         if let Some(kind) = kind {
-            symbol.kind = kind;
+            self.resolved.symbols[id].kind = kind;
         }
         if rank > 0 && !evidence.is_external {
-            symbol.shape = Some(Shape::with_rank(rank));
+            self.resolved.symbols[id].shape = Some(Shape::with_rank(rank));
         }
     }
 

@@ -4,7 +4,6 @@
 //! than arithmetic is converted to [`Constant::Unknown`], which keeps evaluation simple. Overflow, division by zero and
 //! excessive depth give `None`. Bounds and kinds need [`evaluate`], which is exact; [`evaluate_real`] is approximate.
 
-use std::hash::Hash;
 use std::sync::Arc;
 
 use camfort_source::limits;
@@ -77,13 +76,11 @@ impl<N: Clone> Constant<N> {
     pub fn map<M>(&self, to: &impl Fn(&N) -> Option<M>) -> Constant<M> {
         match self {
             Constant::Integer(value) => Constant::Integer(*value),
-            Constant::Typed(literal) => Constant::Typed(Box::new(TypedLiteral {
-                base: literal.base,
-                value: literal.value,
-                real_value: literal.real_value,
-                kind: literal.kind.as_ref().map(|kind| kind.map(to)),
-                length: literal.length,
-            })),
+            Constant::Typed(literal) => {
+                let TypedLiteral { base, value, real_value, ref kind, length } = **literal;
+                let kind = kind.as_ref().map(|kind| kind.map(to));
+                Constant::Typed(Box::new(TypedLiteral { base, value, real_value, kind, length }))
+            }
             Constant::Name(name) => to(name).map_or(Constant::Unknown, Constant::Name),
             Constant::Call(name, arguments) => match to(name) {
                 Some(name) => Constant::Call(name, arguments.iter().map(|argument| argument.map(to)).collect()),
@@ -206,7 +203,7 @@ fn character_length(text: &str) -> Option<i64> {
     i64::try_from(inner.chars().count() - doubled).ok()
 }
 
-pub(super) fn evaluate<N: Clone + Eq + Hash>(constant: &Constant<N>, environment: &impl Environment<N>) -> Option<i64> {
+pub(super) fn evaluate<N>(constant: &Constant<N>, environment: &impl Environment<N>) -> Option<i64> {
     match constant {
         Constant::Integer(value) => Some(*value),
         Constant::Typed(literal) => literal.value,
@@ -223,7 +220,7 @@ pub(super) fn evaluate<N: Clone + Eq + Hash>(constant: &Constant<N>, environment
     }
 }
 
-fn evaluate_chain<N: Clone + Eq + Hash>(
+fn evaluate_chain<N>(
     first: &Constant<N>,
     rest: &[(IntegerOperation, Constant<N>)],
     environment: &impl Environment<N>,
@@ -245,10 +242,7 @@ fn evaluate_chain<N: Clone + Eq + Hash>(
 
 /// Evaluates a real or integer constant expression in double precision, whatever its kind. Powers of reals, and
 /// functions of reals other than REAL, DBLE and FLOAT, give `None`.
-pub(super) fn evaluate_real<N: Clone + Eq + Hash>(
-    constant: &Constant<N>,
-    environment: &impl Environment<N>,
-) -> Option<f64> {
+pub(super) fn evaluate_real<N>(constant: &Constant<N>, environment: &impl Environment<N>) -> Option<f64> {
     if let Some(integer) = evaluate(constant, environment) {
         return Some(integer as f64);
     }
@@ -285,10 +279,7 @@ pub(super) fn evaluate_real<N: Clone + Eq + Hash>(
 }
 
 /// Evaluates the elements of a constant array expression.
-pub(super) fn evaluate_elements<N: Clone + Eq + Hash>(
-    constant: &Constant<N>,
-    environment: &impl Environment<N>,
-) -> Option<Arc<[i64]>> {
+pub(super) fn evaluate_elements<N>(constant: &Constant<N>, environment: &impl Environment<N>) -> Option<Arc<[i64]>> {
     match constant {
         Constant::Array(values) => values.iter().map(|value| evaluate(value, environment)).collect(),
         Constant::Name(name) => environment.elements(name),
@@ -296,11 +287,7 @@ pub(super) fn evaluate_elements<N: Clone + Eq + Hash>(
     }
 }
 
-fn evaluate_element<N: Clone + Eq + Hash>(
-    name: &N,
-    arguments: &[Constant<N>],
-    environment: &impl Environment<N>,
-) -> Option<i64> {
+fn evaluate_element<N>(name: &N, arguments: &[Constant<N>], environment: &impl Environment<N>) -> Option<i64> {
     let [index] = arguments else { return None };
     let elements = environment.elements(name)?;
     let lower = environment.bounds(name)?.first()?.lower?;
@@ -308,7 +295,7 @@ fn evaluate_element<N: Clone + Eq + Hash>(
     elements.get(usize::try_from(offset).ok()?).copied()
 }
 
-fn evaluate_intrinsic<N: Clone + Eq + Hash>(
+fn evaluate_intrinsic<N>(
     function: &Intrinsic,
     arguments: &[Constant<N>],
     environment: &impl Environment<N>,
@@ -332,7 +319,7 @@ fn evaluate_intrinsic<N: Clone + Eq + Hash>(
     }
 }
 
-fn evaluate_array_inquiry<N: Clone + Eq + Hash>(
+fn evaluate_array_inquiry<N>(
     inquiry: Evaluation,
     array: &Constant<N>,
     dimension: &[Constant<N>],
@@ -363,7 +350,7 @@ fn evaluate_array_inquiry<N: Clone + Eq + Hash>(
 }
 
 /// Evaluates the intrinsic function KIND, assuming that a kind is a number of bytes, as in the common compilers.
-fn evaluate_kind<N: Clone + Eq + Hash>(argument: &Constant<N>, environment: &impl Environment<N>) -> Option<i64> {
+fn evaluate_kind<N>(argument: &Constant<N>, environment: &impl Environment<N>) -> Option<i64> {
     let (base, explicit_kind) = match argument {
         Constant::Integer(_) => (BaseType::Integer, None),
         Constant::Typed(literal) => match &literal.kind {
@@ -385,7 +372,7 @@ fn evaluate_kind<N: Clone + Eq + Hash>(argument: &Constant<N>, environment: &imp
     })
 }
 
-fn evaluate_length<N: Clone + Eq + Hash>(argument: &Constant<N>, environment: &impl Environment<N>) -> Option<i64> {
+fn evaluate_length<N>(argument: &Constant<N>, environment: &impl Environment<N>) -> Option<i64> {
     match argument {
         Constant::Typed(literal) => literal.length,
         Constant::Name(name) => environment.type_of(name)?.length,

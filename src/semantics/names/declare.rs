@@ -2,7 +2,6 @@
 //!
 //! Entry point: [`declare`]; result: [`Declarations`], the scopes with their declared names.
 
-use camfort_source::Span;
 use camfort_syntax::*;
 
 use super::declared::*;
@@ -293,9 +292,7 @@ impl DeclarationCollector<'_> {
         if unit.is_some_and(|unit| self.tree.units[unit].opening == Some(id)) {
             return;
         }
-        if let Some(&(interface_scope, Some(generic))) = self.open_generic.last()
-            && interface_scope == scope
-        {
+        if let Some(generic) = self.open_generic_name(scope) {
             self.add_specifics(scope, generic, names.iter().map(|name| name.name));
         }
     }
@@ -337,13 +334,8 @@ impl DeclarationCollector<'_> {
         let name = spec.identifier();
         if matches!(self.scopes.get(scope).kind, ScopeKind::Type(_)) {
             let specifics = targets.iter().map(|target| target.name).collect();
-            let binding = DeclaredBinding {
-                name: name.name,
-                target: None,
-                specifics,
-                passed_object: PassedObject::First,
-                is_final: false,
-            };
+            let passed_object = PassedObject::First;
+            let binding = DeclaredBinding { name: name.name, target: None, specifics, passed_object, is_final: false };
             self.scopes.get_mut(scope).bindings.push(binding);
             return;
         }
@@ -380,14 +372,10 @@ impl DeclarationCollector<'_> {
         };
         for item in items {
             let local = item.local.identifier();
-            match item.remote.as_ref().map(GenericSpec::identifier) {
-                Some(remote) => {
-                    declared.remote_by_local.insert(local.name, remote.name);
-                    declared.renamed.insert(remote.name);
-                }
-                None => {
-                    declared.remote_by_local.insert(local.name, local.name);
-                }
+            let remote = item.remote.as_ref().map(|remote| remote.identifier().name);
+            declared.remote_by_local.insert(local.name, remote.unwrap_or(local.name));
+            if let Some(remote) = remote {
+                declared.renamed.insert(remote);
             }
         }
         self.scopes.get_mut(scope).uses.push(declared);
@@ -402,9 +390,7 @@ impl DeclarationCollector<'_> {
             _ => HostAssociation::Listed(names.iter().map(|name| name.name).collect()),
         };
         match (&mut scope.association, association) {
-            (HostAssociation::Listed(imported_names), HostAssociation::Listed(new_names)) => {
-                imported_names.extend(new_names)
-            }
+            (HostAssociation::Listed(imported), HostAssociation::Listed(new)) => imported.extend(new),
             (current, association) => *current = association,
         }
     }
@@ -442,8 +428,7 @@ impl DeclarationCollector<'_> {
         let Some(inner) = self.add_type(id, Some(name.name), parent) else { return };
         let index = self.types.len() as u32 - 1;
         self.access_attributes(scope, name.name, attributes);
-        let declared = self.declaration_mut(scope, name);
-        declared.kind = DeclaredKind::DerivedType(index);
+        self.declaration_mut(scope, name).kind = DeclaredKind::DerivedType(index);
         for parameter in parameters {
             self.declaration_mut(inner, *parameter);
         }
@@ -499,8 +484,7 @@ impl DeclarationCollector<'_> {
 
     /// Marks the units with a missing include file, which may declare anything.
     fn mark_missing_includes(&mut self) {
-        let missing = self.tree.source.missing_includes.iter().map(|(span, file)| (*span, file.as_str()));
-        let missing: Vec<(Span, &str)> = missing.collect();
+        let missing = &self.tree.source.missing_includes;
         if missing.is_empty() {
             return;
         }

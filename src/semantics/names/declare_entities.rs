@@ -15,8 +15,7 @@ impl DeclarationCollector<'_> {
         for entity in &declaration.entities {
             let type_ = declared_type(&declaration.type_spec, entity.length.as_ref(), &self.tree.names);
             self.attributes(scope, entity.name, &declaration.attributes);
-            let declared = self.entity_shape(scope, entity);
-            declared.type_ = Some(type_);
+            self.entity_shape(scope, entity).type_ = Some(type_);
             self.record_initial_value(scope, entity, declaration.attributes.contains(&Attribute::Parameter));
         }
     }
@@ -62,20 +61,15 @@ impl DeclarationCollector<'_> {
     }
 
     pub(super) fn access_attributes(&mut self, scope: ScopeId, name: Name, attributes: &[Attribute]) {
-        for attribute in attributes {
-            let is_private = *attribute == Attribute::Private;
-            if !is_private && *attribute != Attribute::Public {
-                continue;
-            }
-            self.scopes.get_mut(scope).access.is_private_by_name.insert(name, is_private);
+        for attribute in attributes.iter().filter(|attribute| is_access(attribute)) {
+            self.scopes.get_mut(scope).access.is_private_by_name.insert(name, *attribute == Attribute::Private);
         }
     }
 
     fn attribute(&mut self, scope: ScopeId, name: Identifier, attribute: &Attribute) {
         let names = &self.tree.names;
-        if matches!(attribute, Attribute::Private | Attribute::Public) {
-            self.access_attributes(scope, name.name, std::slice::from_ref(attribute));
-            return;
+        if is_access(attribute) {
+            return self.access_attributes(scope, name.name, std::slice::from_ref(attribute));
         }
         let declared = self.declaration_mut(scope, name);
         let properties = &mut declared.attributes;
@@ -132,8 +126,7 @@ impl DeclarationCollector<'_> {
         entities: &[Entity],
         generics: &[GenericSpec],
     ) {
-        let is_access = matches!(attribute, Attribute::Private | Attribute::Public);
-        if is_access {
+        if is_access(attribute) {
             if entities.is_empty() && generics.is_empty() {
                 self.scopes.get_mut(scope).access.default_private = *attribute == Attribute::Private;
             }
@@ -143,7 +136,7 @@ impl DeclarationCollector<'_> {
         }
         for entity in entities {
             self.attribute(scope, entity.name, attribute);
-            if !is_access {
+            if !is_access(attribute) {
                 self.entity_shape(scope, entity);
             }
         }
@@ -218,4 +211,8 @@ impl DeclarationCollector<'_> {
             self.entity_shape(scope, &pair.pointee).attributes.equivalenced = true;
         }
     }
+}
+
+fn is_access(attribute: &Attribute) -> bool {
+    matches!(attribute, Attribute::Private | Attribute::Public)
 }

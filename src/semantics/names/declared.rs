@@ -175,13 +175,8 @@ impl<N> DeclaredBinding<N> {
             PassedObject::NoPass => PassedObject::NoPass,
         };
         let specifics = self.specifics.iter().filter_map(to).collect();
-        Some(DeclaredBinding {
-            name: to(&self.name)?,
-            target: self.target.as_ref().and_then(to),
-            specifics,
-            passed_object,
-            is_final: self.is_final,
-        })
+        let (name, target) = (to(&self.name)?, self.target.as_ref().and_then(to));
+        Some(DeclaredBinding { name, target, specifics, passed_object, is_final: self.is_final })
     }
 }
 
@@ -314,50 +309,40 @@ pub struct ExternalFunction {
 
 impl<N: Clone> Declared<N> {
     /// Creates a declaration that has only a name.
-    pub fn new(name: N, declared: Option<Span>) -> Self {
-        let properties = Properties::default();
+    pub fn new(name: N, location: Option<Span>) -> Self {
         Declared {
             name,
             kind: DeclaredKind::Data,
             type_: None,
             shape: None,
-            attributes: properties,
-            location: declared,
+            attributes: Properties::default(),
+            location,
         }
     }
 
     /// Returns the declaration under the new `name`, with `to` applied to the names inside it, and without its
     /// location. Names that `to` does not map become unknown.
     pub fn map<M: Clone>(&self, name: M, to: &impl Fn(&N) -> Option<M>) -> Declared<M> {
+        let map_interface = |interface: &Option<Box<DeclaredInterface<N>>>| Some(Box::new(interface.as_ref()?.map(to)));
         let kind = match &self.kind {
             DeclaredKind::Data => DeclaredKind::Data,
             DeclaredKind::Parameter(value) => DeclaredKind::Parameter(value.map(to)),
-            DeclaredKind::Function(interface) => {
-                DeclaredKind::Function(interface.as_ref().map(|interface| Box::new(interface.map(to))))
-            }
-            DeclaredKind::Subroutine(interface) => {
-                DeclaredKind::Subroutine(interface.as_ref().map(|interface| Box::new(interface.map(to))))
-            }
+            DeclaredKind::Function(interface) => DeclaredKind::Function(map_interface(interface)),
+            DeclaredKind::Subroutine(interface) => DeclaredKind::Subroutine(map_interface(interface)),
             DeclaredKind::External => DeclaredKind::External,
             DeclaredKind::Intrinsic => DeclaredKind::Intrinsic,
             DeclaredKind::ProcedurePointer => DeclaredKind::ProcedurePointer,
-            DeclaredKind::Generic(specifics, same_name_interface) => DeclaredKind::Generic(
-                specifics.iter().filter_map(to).collect(),
-                same_name_interface.as_ref().map(|interface| Box::new(interface.map(to))),
-            ),
+            DeclaredKind::Generic(specifics, interface) => {
+                DeclaredKind::Generic(specifics.iter().filter_map(to).collect(), map_interface(interface))
+            }
             DeclaredKind::DerivedType(index) => DeclaredKind::DerivedType(*index),
             DeclaredKind::Namelist => DeclaredKind::Namelist,
             DeclaredKind::Module => DeclaredKind::Module,
             DeclaredKind::ConstructName => DeclaredKind::ConstructName,
         };
-        Declared {
-            name,
-            kind,
-            type_: self.type_.as_ref().map(|type_| type_.map(to)),
-            shape: self.shape.as_ref().map(|shape| shape.map(to)),
-            attributes: self.attributes,
-            location: None,
-        }
+        let type_ = self.type_.as_ref().map(|type_| type_.map(to));
+        let shape = self.shape.as_ref().map(|shape| shape.map(to));
+        Declared { name, kind, type_, shape, attributes: self.attributes, location: None }
     }
 }
 
@@ -375,24 +360,17 @@ impl<N: Clone> DeclaredType<N> {
             DeclaredBase::Class(name) => to(name).map_or(unknown, DeclaredBase::Class),
             DeclaredBase::Structure(index) => DeclaredBase::Structure(*index),
         };
-        DeclaredType {
-            base,
-            kind: self.kind.as_ref().map(|kind| kind.map(to)),
-            length: self.length.as_ref().map(|length| length.map(to)),
-        }
+        let parameter = |value: &Option<Constant<N>>| value.as_ref().map(|value| value.map(to));
+        DeclaredType { base, kind: parameter(&self.kind), length: parameter(&self.length) }
     }
 }
 
 impl<N: Clone> DeclaredShape<N> {
     fn map<M>(&self, to: &impl Fn(&N) -> Option<M>) -> DeclaredShape<M> {
         let bound = |bound: &Option<Constant<N>>| bound.as_ref().map(|bound| bound.map(to));
-        let dimensions = self.dimensions.iter();
-        DeclaredShape {
-            dimensions: dimensions
-                .map(|dimension| DeclaredBounds { lower: bound(&dimension.lower), upper: bound(&dimension.upper) })
-                .collect(),
-            rank: self.rank.map(to),
-        }
+        let bounds =
+            |bounds: &DeclaredBounds<N>| DeclaredBounds { lower: bound(&bounds.lower), upper: bound(&bounds.upper) };
+        DeclaredShape { dimensions: self.dimensions.iter().map(bounds).collect(), rank: self.rank.map(to) }
     }
 }
 
@@ -415,13 +393,11 @@ impl<N: Clone> DeclaredInterface<N> {
 impl<N: Clone> DeclaredDerivedType<N> {
     /// Returns the type with `to` applied to each name.
     pub fn map<M: Clone>(&self, to: &impl Fn(&N) -> Option<M>) -> DeclaredDerivedType<M> {
-        let components = self.components.iter();
+        let component = |component: &Declared<N>| to(&component.name).map(|name| component.map(name, to));
         DeclaredDerivedType {
             name: self.name.as_ref().and_then(to),
             parent: self.parent.as_ref().and_then(to),
-            components: components
-                .filter_map(|component| to(&component.name).map(|name| component.map(name, to)))
-                .collect(),
+            components: self.components.iter().filter_map(component).collect(),
             bindings: self.bindings.iter().filter_map(|binding| binding.map(to)).collect(),
             is_incomplete: self.is_incomplete,
         }

@@ -118,10 +118,8 @@ impl Resolved {
     ) {
         let Some(target) = &binding.target else { return };
         let procedure = table.module.as_deref().and_then(|module| self.procedure_in_module(module, target));
-        if procedures
-            .iter()
-            .all(|existing| existing.map(|specific| specific.name) != procedure.map(|specific| specific.name))
-        {
+        let name = procedure.map(|specific| specific.name);
+        if procedures.iter().all(|existing| existing.map(|specific| specific.name) != name) {
             procedures.push(procedure);
         }
     }

@@ -71,8 +71,7 @@ impl Resolved {
     /// statement's module.
     fn missing_modules(&self, tree: &Tree, scope: ScopeId, name: Name) -> Vec<String> {
         let mut modules: Vec<String> = Vec::new();
-        let mut next_scope = Some(scope);
-        while let Some(id) = next_scope {
+        for id in std::iter::successors(Some(scope), |&inner| self.parent_scope(inner)) {
             let Some(current) = self.scopes.all.get(id) else { break };
             for (declared, target) in current.uses.iter().zip(self.use_targets.get(id).into_iter().flatten()) {
                 let Some(remote) = declared.remote_name(&name) else { continue };
@@ -91,7 +90,6 @@ impl Resolved {
                     modules.push(missing);
                 }
             }
-            next_scope = current.parent;
         }
         modules
     }

@@ -1,7 +1,6 @@
 //! Converts types, shapes and declarations from the syntax tree to their unresolved form, and then resolves that form
 //! by evaluating constants and looking up derived types.
 
-use std::hash::Hash;
 use std::sync::Arc;
 
 use camfort_syntax::{
@@ -120,19 +119,18 @@ impl EntityProperties {
 }
 
 /// Evaluates the type and shape of a declaration.
-pub(super) fn resolve_properties<N: Clone + Eq + Hash>(
-    declared: &Declared<N>,
-    resolver: &impl Resolver<N>,
-) -> EntityProperties {
+pub(super) fn resolve_properties<N>(declared: &Declared<N>, resolver: &impl Resolver<N>) -> EntityProperties {
     let mut type_ = declared.type_.as_ref().map(|type_| resolve_type(type_, resolver));
     let mut shape = declared.shape.as_ref().map(|shape| resolve_shape(shape, &declared.attributes, resolver));
     let (mut elements, mut real_value) = (None, None);
     let text = |name: &N| resolver.text(name).to_owned();
+    let shared_interface = |interface: &Option<Box<DeclaredInterface<N>>>| {
+        Some(Arc::new(resolve_interface(interface.as_ref()?, resolver)))
+    };
     let kind = match &declared.kind {
         DeclaredKind::Data => SymbolKind::Variable,
         DeclaredKind::Parameter(value) => {
-            let may_be_integer =
-                type_.is_none_or(|declared_type| declared_type.is_integer() || declared_type.base == BaseType::Unknown);
+            let may_be_integer = type_.is_none_or(|type_| type_.is_integer() || type_.base == BaseType::Unknown);
             match &mut shape {
                 Some(shape) => {
                     elements = evaluate_elements(value, resolver).filter(|_| may_be_integer);
@@ -142,28 +140,20 @@ pub(super) fn resolve_properties<N: Clone + Eq + Hash>(
                 None => {
                     // An implicitly typed constant has no type yet, but is real if its value is.
                     let integer = evaluate(value, resolver).filter(|_| may_be_integer);
-                    let may_be_real = type_.is_none_or(|declared_type| {
-                        matches!(declared_type.base, BaseType::Real | BaseType::DoublePrecision)
-                    });
+                    let may_be_real = type_.is_none_or(|type_| type_.is_real());
                     real_value = (integer.is_none() && may_be_real).then(|| evaluate_real(value, resolver)).flatten();
                     SymbolKind::Parameter(integer)
                 }
             }
         }
-        DeclaredKind::Function(interface) => SymbolKind::Function {
-            interface: interface.as_ref().map(|interface| Arc::new(resolve_interface(interface, resolver))),
-        },
-        DeclaredKind::Subroutine(interface) => SymbolKind::Subroutine {
-            interface: interface.as_ref().map(|interface| Arc::new(resolve_interface(interface, resolver))),
-        },
+        DeclaredKind::Function(interface) => SymbolKind::Function { interface: shared_interface(interface) },
+        DeclaredKind::Subroutine(interface) => SymbolKind::Subroutine { interface: shared_interface(interface) },
         DeclaredKind::External => SymbolKind::ExternalProcedure,
         DeclaredKind::Intrinsic => SymbolKind::Intrinsic,
         DeclaredKind::ProcedurePointer => SymbolKind::ProcedurePointer,
-        DeclaredKind::Generic(specifics, same_name_interface) => SymbolKind::Generic {
+        DeclaredKind::Generic(specifics, interface) => SymbolKind::Generic {
             specifics: specifics.iter().map(text).collect(),
-            namesake_interface: same_name_interface
-                .as_ref()
-                .map(|interface| Arc::new(resolve_interface(interface, resolver))),
+            namesake_interface: shared_interface(interface),
         },
         DeclaredKind::DerivedType(index) => {
             type_ = Some(SymbolType::plain(BaseType::Derived(resolver.derived_type_id(*index))));
@@ -186,7 +176,7 @@ fn imply_upper_bound(shape: &mut Shape, elements: Option<&[i64]>) {
 }
 
 /// Resolves a declared type: looks up the name of a derived type, and evaluates the kind and length.
-pub(super) fn resolve_type<N: Clone + Eq + Hash>(type_: &DeclaredType<N>, resolver: &impl Resolver<N>) -> SymbolType {
+pub(super) fn resolve_type<N>(type_: &DeclaredType<N>, resolver: &impl Resolver<N>) -> SymbolType {
     let base = match &type_.base {
         DeclaredBase::Known(base) => *base,
         DeclaredBase::Derived(name) => resolver.derived_type(name).map_or(BaseType::Unknown, BaseType::Derived),
@@ -200,11 +190,7 @@ pub(super) fn resolve_type<N: Clone + Eq + Hash>(type_: &DeclaredType<N>, resolv
     }
 }
 
-fn resolve_shape<N: Clone + Eq + Hash>(
-    shape: &DeclaredShape<N>,
-    properties: &Properties,
-    resolver: &impl Resolver<N>,
-) -> Shape {
+fn resolve_shape<N>(shape: &DeclaredShape<N>, properties: &Properties, resolver: &impl Resolver<N>) -> Shape {
     let is_deferred = properties.pointer || properties.allocatable;
     let value = |bound: &Option<Constant<N>>| bound.as_ref().and_then(|bound| evaluate(bound, resolver));
     let bounds = shape.dimensions.iter().map(|dimension| {
@@ -225,7 +211,7 @@ fn resolve_shape<N: Clone + Eq + Hash>(
 }
 
 /// Returns whether a constant expression is a named constant with the value 0, or has one as an operand.
-fn has_zero_named_constant<N: Clone + Eq + Hash>(constant: &Constant<N>, resolver: &impl Resolver<N>) -> bool {
+fn has_zero_named_constant<N>(constant: &Constant<N>, resolver: &impl Resolver<N>) -> bool {
     if let Constant::Chain(first, rest) = constant {
         return has_zero_named_constant(first, resolver)
             || rest.iter().any(|(_, operand)| has_zero_named_constant(operand, resolver));
@@ -233,10 +219,7 @@ fn has_zero_named_constant<N: Clone + Eq + Hash>(constant: &Constant<N>, resolve
     matches!(constant, Constant::Name(_)) && evaluate(constant, resolver) == Some(0)
 }
 
-fn resolve_interface<N: Clone + Eq + Hash>(
-    interface: &DeclaredInterface<N>,
-    resolver: &impl Resolver<N>,
-) -> ProcedureInterface {
+fn resolve_interface<N>(interface: &DeclaredInterface<N>, resolver: &impl Resolver<N>) -> ProcedureInterface {
     let dummy = |declared: &Declared<N>| InterfaceDummy {
         name: resolver.text(&declared.name).to_owned(),
         type_: declared.type_.as_ref().map(|type_| resolve_type(type_, resolver)),
@@ -252,11 +235,7 @@ fn resolve_interface<N: Clone + Eq + Hash>(
         is_procedure: false,
     };
     ProcedureInterface {
-        dummies: interface
-            .dummies
-            .iter()
-            .map(|declaration| declaration.as_ref().map_or_else(alternate_return, dummy))
-            .collect(),
+        dummies: interface.dummies.iter().map(|entry| entry.as_ref().map_or_else(alternate_return, dummy)).collect(),
         result: interface.result.as_ref().map(dummy),
         is_elemental: interface.is_elemental,
         is_pure: interface.is_pure,
@@ -266,17 +245,12 @@ fn resolve_interface<N: Clone + Eq + Hash>(
 }
 
 fn is_procedure<N>(kind: &DeclaredKind<N>) -> bool {
-    matches!(
-        kind,
-        DeclaredKind::External
-            | DeclaredKind::ProcedurePointer
-            | DeclaredKind::Function(_)
-            | DeclaredKind::Subroutine(_)
-    )
+    use DeclaredKind::{External, Function, ProcedurePointer, Subroutine};
+    matches!(kind, External | ProcedurePointer | Function(_) | Subroutine(_))
 }
 
 /// Resolves the definition of a derived type: its parent type and the types and shapes of its components.
-pub(super) fn resolve_derived_type<N: Clone + Eq + Hash>(
+pub(super) fn resolve_derived_type<N>(
     declared: &DeclaredDerivedType<N>,
     module: Option<&str>,
     resolver: &impl Resolver<N>,

@@ -39,16 +39,13 @@ impl NameEvidence {
         if list.items.is_empty() || list.items.iter().any(|item| item.keyword.is_some()) {
             self.is_procedure = true;
         }
-        let sections = || {
-            list.items
-                .iter()
-                .filter_map(|item| if let ArgumentValue::Section(section) = &item.value { Some(section) } else { None })
-        };
-        let is_range =
-            list.items.len() == 1 && part.lists.len() == 1 && sections().any(|section| section.stride.is_none());
+        let has_section = || list.items.iter().any(|item| matches!(item.value, ArgumentValue::Section(_)));
+        let is_range = part.lists.len() == 1
+            && list.items.len() == 1
+            && matches!(&list.items[0].value, ArgumentValue::Section(section) if section.stride.is_none());
         if is_range {
             self.has_range = true;
-        } else if access.requires_variable() || !is_last || sections().next().is_some() {
+        } else if access.requires_variable() || !is_last || has_section() {
             self.max_subscripts = self.max_subscripts.max(list.items.len());
         } else {
             self.has_parenthesised_list = true;
@@ -57,9 +54,6 @@ impl NameEvidence {
 
     /// Returns the inferred rank of an undeclared component, or 0 if no use shows that it is an array.
     pub(super) fn component_rank(&self) -> usize {
-        match self.max_subscripts {
-            0 => usize::from(self.has_range),
-            rank => rank,
-        }
+        self.max_subscripts.max(usize::from(self.has_range))
     }
 }

@@ -116,12 +116,10 @@ impl Resolved {
             match source {
                 NameSource::Missing(_) => result.is_complete = false,
                 NameSource::External(external, remote, _) => result.is_complete &= !external.may_declare(remote),
-                NameSource::Module { id, own_symbol, is_incomplete: is_open } => {
-                    result.is_complete &= !is_open;
-                    let resolved_symbol = own_symbol.and_then(|symbol| self.index.own_symbol(id, &symbol.name));
-                    if let Some(SymbolKind::Generic { specifics, .. }) =
-                        resolved_symbol.map(|symbol| &symbol.properties.kind)
-                    {
+                NameSource::Module { id, own_symbol, is_incomplete } => {
+                    result.is_complete &= !is_incomplete;
+                    let symbol = own_symbol.and_then(|symbol| self.index.own_symbol(id, &symbol.name));
+                    if let Some(SymbolKind::Generic { specifics, .. }) = symbol.map(|symbol| &symbol.properties.kind) {
                         for specific in specifics.iter() {
                             result.add(self.procedure_from_lookup(self.index.find(id, specific, true)));
                         }
@@ -148,8 +146,8 @@ impl Resolved {
 /// Returns the interface of a specific procedure. For a generic name, returns the interface of the specific procedure
 /// with the same name, if any.
 fn interface(kind: &SymbolKind) -> Option<&ProcedureInterface> {
-    if let SymbolKind::Generic { namesake_interface: same_name_interface, .. } = kind {
-        same_name_interface.as_deref()
+    if let SymbolKind::Generic { namesake_interface, .. } = kind {
+        namesake_interface.as_deref()
     } else {
         kind.interface().map(|interface| &**interface)
     }

@@ -140,11 +140,8 @@ impl ModuleNames {
     }
 
     fn find_in_build(&self, name: &str, user: &Path) -> Option<u32> {
-        let searched = self.targets.as_ref()?.target(user)?.search_directories;
-        searched
-            .into_iter()
-            .find_map(|directory| self.by_build_directory.get(&(name.to_owned(), directory)).copied())
-            .flatten()
+        let mut searched = self.targets.as_ref()?.target(user)?.search_directories.into_iter();
+        *searched.find_map(|directory| self.by_build_directory.get(&(name.to_owned(), directory)))?
     }
 }
 

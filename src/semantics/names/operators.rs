@@ -46,10 +46,8 @@ impl ExpressionContext<'_> {
         for (operator, operand) in &operations.rest {
             let right = self.family(operand);
             let Some((operand_family, result_family)) = intrinsic_families(operator) else { return true };
-            let is_unsuitable = |family: TypeFamily| match operand_family {
-                Some(expected_family) => family != expected_family,
-                None => family == TypeFamily::Derived,
-            };
+            let is_unsuitable =
+                |family| operand_family.map_or(family == TypeFamily::Derived, |expected| family != expected);
             if left.is_some_and(is_unsuitable) || right.is_some_and(is_unsuitable) {
                 return true;
             }

@@ -14,13 +14,13 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::chains::ScopeIndex;
 use super::declare::{Declarations, declare, implicit_type};
-use super::declared::Properties;
+use super::declared::{DeclaredKind, Properties};
 use super::entity::{EntityProperties, resolve_derived_type, resolve_properties, resolve_type};
 use super::evidence::NameEvidence;
 use super::index::{LookupResult, ModuleIndex, UseTarget};
 use super::placeholders::mark_placeholder_bounds;
 use super::resolved::{Resolved, ScopeView};
-use super::scopes::{FILE_SCOPE, Scope, ScopeKind, Scopes};
+use super::scopes::{FILE_SCOPE, Scope, ScopeKind, Scopes, UnseenCode};
 use super::summary::{declared_type, module_summaries, summary_name};
 use super::symbol::*;
 use super::unseen::PlaceholderTypes;
@@ -47,7 +47,8 @@ pub(super) fn resolve_tree(tree: &Tree, index: &ModuleIndex) -> Resolved {
     let own_summaries = module_summaries(tree, &declarations);
     let index = index.for_file(&tree.source.texts.root().path, own_summaries);
     let count = declarations.scopes.all.len();
-    let mut resolved = Resolved {
+    let placeholder_types = PlaceholderTypes::starting_at(index.type_count() + declarations.types.len() as u32);
+    let resolved = Resolved {
         notes: Vec::new(),
         scopes: Scopes::default(),
         symbols: IndexVec::new(),
@@ -57,12 +58,10 @@ pub(super) fn resolve_tree(tree: &Tree, index: &ModuleIndex) -> Resolved {
         hosts: index_vec![None; count],
         index,
         types: Vec::with_capacity(declarations.types.len()),
-        placeholder_types: PlaceholderTypes::default(),
+        placeholder_types,
         parent_parts: FxHashSet::default(),
         inquiry_parts: FxHashSet::default(),
     };
-    resolved.placeholder_types =
-        PlaceholderTypes::starting_at(resolved.index.type_count() + declarations.types.len() as u32);
     let mut resolution = Resolution {
         tree,
         resolved,
@@ -185,7 +184,7 @@ impl Resolution<'_> {
 
     /// Reports that the parent of a submodule was not found. The missing parent may declare any name.
     fn report_missing_host(&mut self, scope: ScopeId, opening: Option<StatementId>, host: &str) {
-        self.resolved.scopes.all[scope].record_unseen_code(super::scopes::UnseenCode::Anything);
+        self.resolved.scopes.all[scope].record_unseen_code(UnseenCode::Anything);
         if let Some(StatementKind::Submodule { ancestor, .. }) =
             opening.and_then(|id| self.tree.statements.get(id)).map(|statement| &statement.kind)
         {
@@ -204,18 +203,18 @@ impl Resolution<'_> {
             self.resolved.symbols_by_scope[scope].reserve(count);
             for index in 0..count {
                 let declared = &self.resolved.scopes.all[scope].symbols[index];
-                let (name, span, properties) = (declared.name, declared.location, declared.attributes);
-                let is_constant = matches!(declared.kind, super::declared::DeclaredKind::Parameter(_));
+                let (name, span, attributes) = (declared.name, declared.location, declared.attributes);
+                let is_constant = matches!(declared.kind, DeclaredKind::Parameter(_));
                 if is_type && !is_constant {
                     continue;
                 }
-                let mut facts = EntityProperties::unknown();
-                if let super::declared::DeclaredKind::DerivedType(index) = declared.kind {
+                let mut properties = EntityProperties::unknown();
+                if let DeclaredKind::DerivedType(index) = declared.kind {
                     let id = TypeId::from_raw(self.resolved.index.type_count() + index);
-                    facts.kind = SymbolKind::DerivedType;
-                    facts.type_ = Some(SymbolType::plain(BaseType::Derived(id)));
+                    properties.kind = SymbolKind::DerivedType;
+                    properties.type_ = Some(SymbolType::plain(BaseType::Derived(id)));
                 }
-                self.add_symbol(scope, name, facts, properties, span);
+                self.add_symbol(scope, name, properties, attributes, span);
             }
         }
     }
@@ -224,9 +223,9 @@ impl Resolution<'_> {
         &mut self,
         scope: ScopeId,
         name: Name,
-        facts: EntityProperties,
-        properties: Properties,
-        declared: Option<Span>,
+        properties: EntityProperties,
+        attributes: Properties,
+        declaration_span: Option<Span>,
     ) -> SymbolId {
         let unit = if let ScopeKind::Unit(unit) = self.resolved.scopes.get(scope).kind { Some(unit) } else { None };
         let in_module =
@@ -234,28 +233,28 @@ impl Resolution<'_> {
         let id = self.resolved.symbols.push(Symbol {
             name,
             scope,
-            kind: facts.kind,
-            type_: facts.type_,
-            shape: facts.shape,
-            declaration_span: declared,
+            kind: properties.kind,
+            type_: properties.type_,
+            shape: properties.shape,
+            declaration_span,
             is_doubtful: false,
-            is_dummy: properties.dummy,
-            is_result: properties.result,
-            intent: properties.intent,
-            in_common: properties.in_common,
+            is_dummy: attributes.dummy,
+            is_result: attributes.result,
+            intent: attributes.intent,
+            in_common: attributes.in_common,
             use_associated: in_module,
-            is_pointer: properties.pointer,
-            is_allocatable: properties.allocatable,
-            is_target: properties.target,
-            is_optional: properties.optional,
-            is_value: properties.value,
-            is_saved: properties.saved,
-            is_volatile: properties.volatile,
-            is_protected: properties.protected,
-            is_equivalenced: properties.equivalenced,
+            is_pointer: attributes.pointer,
+            is_allocatable: attributes.allocatable,
+            is_target: attributes.target,
+            is_optional: attributes.optional,
+            is_value: attributes.value,
+            is_saved: attributes.saved,
+            is_volatile: attributes.volatile,
+            is_protected: attributes.protected,
+            is_equivalenced: attributes.equivalenced,
             same_as: None,
-            elements: facts.elements,
-            real_value: facts.real_value,
+            elements: properties.elements,
+            real_value: properties.real_value,
         });
         self.evidence.push(NameEvidence::default());
         self.resolved.symbols_by_scope[scope].insert(name, id);
@@ -274,13 +273,13 @@ impl Resolution<'_> {
                 if matches!(self.resolved.symbol(id).kind, SymbolKind::Generic { .. }) {
                     continue;
                 }
-                let facts = resolve_properties(declared, &self.view(scope));
+                let properties = resolve_properties(declared, &self.view(scope));
                 let symbol = &mut self.resolved.symbols[id];
-                symbol.kind = facts.kind;
-                symbol.type_ = facts.type_;
-                symbol.shape = facts.shape;
-                symbol.elements = facts.elements;
-                symbol.real_value = facts.real_value;
+                symbol.kind = properties.kind;
+                symbol.type_ = properties.type_;
+                symbol.shape = properties.shape;
+                symbol.elements = properties.elements;
+                symbol.real_value = properties.real_value;
             }
         }
     }
@@ -304,13 +303,9 @@ impl Resolution<'_> {
                     continue;
                 }
                 let kind = if dummy.is_procedure { SymbolKind::ExternalProcedure } else { SymbolKind::Variable };
-                let facts = EntityProperties {
-                    kind,
-                    type_: dummy.type_,
-                    shape: dummy.shape.clone(),
-                    ..EntityProperties::unknown()
-                };
-                self.add_symbol(scope, name, facts, dummy.attributes, None);
+                let (type_, shape) = (dummy.type_, dummy.shape.clone());
+                let properties = EntityProperties { kind, type_, shape, ..EntityProperties::unknown() };
+                self.add_symbol(scope, name, properties, dummy.attributes, None);
             }
         }
     }
@@ -343,7 +338,8 @@ impl Resolution<'_> {
         if let Some(&doubtful) = self.failed_imports[scope].get(&name) {
             return Err(doubtful);
         }
-        let (facts, properties, is_external) = match self.resolved.find_in_used_modules(scope, name, &self.tree.names) {
+        let lookup = self.resolved.find_in_used_modules(scope, name, &self.tree.names);
+        let (properties, attributes, is_external) = match lookup {
             LookupResult::Symbol(_, shared) => {
                 self.may_import_twice |= matches!(shared.properties.kind, SymbolKind::Variable)
                     && (shared.name != self.tree.names.text(name) || self.resolved.scopes.unit_scope(scope) != scope);
@@ -353,16 +349,13 @@ impl Resolution<'_> {
                 let kind = value.map_or(SymbolKind::Unknown, |value| SymbolKind::Parameter(Some(value)));
                 (EntityProperties { kind, ..EntityProperties::unknown() }, Properties::default(), true)
             }
-            LookupResult::Doubtful => {
-                self.failed_imports[scope].insert(name, true);
-                return Err(true);
-            }
-            LookupResult::Absent => {
-                self.failed_imports[scope].insert(name, false);
-                return Err(false);
+            LookupResult::Doubtful | LookupResult::Absent => {
+                let doubtful = matches!(lookup, LookupResult::Doubtful);
+                self.failed_imports[scope].insert(name, doubtful);
+                return Err(doubtful);
             }
         };
-        let id = self.add_symbol(scope, name, facts, properties, None);
+        let id = self.add_symbol(scope, name, properties, attributes, None);
         self.resolved.symbols[id].use_associated = true;
         let evidence = &mut self.evidence[id];
         evidence.is_imported = true;
@@ -381,9 +374,7 @@ impl Resolution<'_> {
     fn decide_statement_functions(&mut self) {
         for scope in self.resolved.scopes.all.indices() {
             for statement in self.resolved.scopes.all[scope].statement_functions.clone() {
-                let StatementKind::Assignment { target, .. } = &self.tree.statements[statement].kind else {
-                    break;
-                };
+                let StatementKind::Assignment { target, .. } = &self.tree.statements[statement].kind else { break };
                 let Some(part) = target.parts.first() else { break };
                 let name = part.name.name;
                 let implied = self.implicit_type(scope, name);
@@ -406,8 +397,8 @@ impl Resolution<'_> {
     }
 
     fn add_function_symbol(&mut self, scope: ScopeId, part: &Part, type_: Option<SymbolType>) -> SymbolId {
-        let facts = EntityProperties { type_, ..EntityProperties::unknown() };
-        self.add_symbol(scope, part.name.name, facts, Properties::default(), Some(part.name.span))
+        let properties = EntityProperties { type_, ..EntityProperties::unknown() };
+        self.add_symbol(scope, part.name.name, properties, Properties::default(), Some(part.name.span))
     }
 
     /// Walks all statements, resolving each name, recording its use and declaring associate names.
@@ -440,8 +431,8 @@ impl Resolution<'_> {
                 let unit = self.resolved.scopes.unit_scope(scope);
                 let type_ = self.implicit_type(scope, name);
                 let kind = if doubtful && type_.is_none() { SymbolKind::Unknown } else { SymbolKind::Variable };
-                let facts = EntityProperties { kind, type_, ..EntityProperties::unknown() };
-                let id = self.add_symbol(unit, name, facts, Properties::default(), None);
+                let properties = EntityProperties { kind, type_, ..EntityProperties::unknown() };
+                let id = self.add_symbol(unit, name, properties, Properties::default(), None);
                 self.resolved.symbols[id].is_doubtful = doubtful;
                 id
             }

@@ -232,12 +232,8 @@ impl Resolved {
         let Member::Binding(table, binding) = self.member(type_.derived()?, name) else { return None };
         // The dynamic type of a polymorphic object may bind another procedure.
         let is_static = matches!(type_.base, BaseType::Derived(_));
-        let procedure = || Some((table.module.as_deref()?, binding.target.as_deref()?));
-        Some(BoundProcedure {
-            procedure: procedure().filter(|_| is_static),
-            passed_object: &binding.passed_object,
-            object,
-        })
+        let procedure = table.module.as_deref().zip(binding.target.as_deref()).filter(|_| is_static);
+        Some(BoundProcedure { procedure, passed_object: &binding.passed_object, object })
     }
 
     /// Returns the interface of a type-bound procedure, if the procedure is known.
@@ -245,11 +241,7 @@ impl Resolved {
         let (module, name) = bound.procedure?;
         let UseTarget::Module(module) = self.index.use_target(module) else { return None };
         let LookupResult::Symbol(_, shared) = self.index.find(module, name, true) else { return None };
-        let (SymbolKind::Function { interface } | SymbolKind::Subroutine { interface }) = &shared.properties.kind
-        else {
-            return None;
-        };
-        interface.clone()
+        shared.properties.kind.interface().cloned()
     }
 
     /// Returns the file of the module that a lower-case name refers to in this file, if that is known.
@@ -305,8 +297,8 @@ impl Resolved {
         ScopeView { resolved: self, names: &tree.names, scope: self.scope_of(statement) }.integer_parameter(&name)
     }
 
-    /// Like [`Resolved::integer_constant`], for an expression whose names are in an extension of the tree's name table, such as
-    /// that of the directives.
+    /// Like [`Resolved::integer_constant`], for an expression whose names are in an extension of the tree's name table,
+    /// such as that of the directives.
     pub fn integer_constant_with_names(
         &self,
         names: &NameTable,
@@ -326,12 +318,8 @@ impl Resolved {
 
     /// Returns the origin of a use-associated name.
     pub fn origin<'a>(&'a self, tree: &'a Tree, symbol: SymbolId) -> Option<ImportOrigin<'a>> {
-        let local_symbol = self.symbol(symbol);
-        let LookupResult::Symbol(id, shared) =
-            self.find_in_used_modules(local_symbol.scope, local_symbol.name, &tree.names)
-        else {
-            return None;
-        };
+        let &Symbol { scope, name, .. } = self.symbol(symbol);
+        let LookupResult::Symbol(id, shared) = self.find_in_used_modules(scope, name, &tree.names) else { return None };
         let (module, file) = self.index.module_name_and_file(id)?;
         Some(ImportOrigin { module, file, name: &shared.name })
     }
@@ -386,9 +374,8 @@ impl Resolved {
         let mut rules = scopes().map(|scope| &self.scopes.get(scope).implicit);
         let is_declared =
             |symbol: &Symbol| symbol.declaration_span.is_some() || symbol.use_associated || symbol.type_.is_some();
-        rules
-            .find(|rules| rules.has_implicit_none || !rules.letter_ranges.is_empty())
-            .is_some_and(|rules| rules.has_implicit_none)
+        let nearest = rules.find(|rules| rules.has_implicit_none || !rules.letter_ranges.is_empty());
+        nearest.is_some_and(|rules| rules.has_implicit_none)
             && !self.symbol_at(statement, name).is_some_and(|symbol| is_declared(self.symbol(symbol)))
             && scopes().all(|scope| matches!(self.find_in_used_modules(scope, name, names), LookupResult::Absent))
     }

@@ -208,12 +208,10 @@ impl Scopes {
         let unit = tree.unit_of.get(id).copied().flatten();
         let unit_scope = unit.map_or(FILE_SCOPE, Scopes::for_unit);
         let construct = tree.construct_of.get(id).copied().flatten();
-        let Some((construct_id, construct)) = construct
-            .and_then(|construct_id| Some((construct_id, tree.constructs.get(construct_id)?)))
-            .filter(|(_, construct)| Some(construct.unit) == unit)
-        else {
+        let Some(construct_id) = construct.filter(|&id| Some(tree.constructs[id].unit) == unit) else {
             return unit_scope;
         };
+        let construct = &tree.constructs[construct_id];
         let outer = construct.parent.and_then(|parent| inner_scopes[parent]).unwrap_or(unit_scope);
         let is_opening = construct.headers.first() == Some(&id);
         let kind = match (&construct.kind, is_opening) {

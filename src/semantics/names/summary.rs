@@ -119,20 +119,14 @@ fn summarise_scope(
             uses.push(DeclaredUse::importing_all(external.module_name().to_owned()));
         }
     }
+    let access = scope.access.is_private_by_name.iter();
+    let is_private_by_name = access.map(|(name, is_private)| (text(name), *is_private)).collect();
     ModuleSummary {
         name,
         file: tree.source.texts.root().path.clone(),
         host,
         uses,
-        access: Accessibility {
-            default_private: scope.access.default_private,
-            is_private_by_name: scope
-                .access
-                .is_private_by_name
-                .iter()
-                .map(|(name, private)| (text(name), *private))
-                .collect(),
-        },
+        access: Accessibility { default_private: scope.access.default_private, is_private_by_name },
         symbols: symbols.collect(),
         mention_order: scope.mention_order.clone(),
         types: types.collect(),

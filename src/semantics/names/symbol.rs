@@ -41,8 +41,8 @@ pub struct Symbol {
     pub kind: SymbolKind,
     /// The symbol's declared or implicit type. For a function, this is the type of the result.
     pub type_: Option<SymbolType>,
-    /// The symbol's shape, if it is an array. For an undeclared name (`declaration_span` is `None` and `use_associated` is
-    /// false), the shape is inferred from the name's use on the left side of an assignment.
+    /// The symbol's shape, if it is an array. For an undeclared name (`declaration_span` is `None` and `use_associated`
+    /// is false), the shape is inferred from the name's use on the left side of an assignment.
     pub shape: Option<Shape>,
     /// The location of the symbol's first declaration in this file, or `None` for implicit and use-associated names.
     pub declaration_span: Option<Span>,

@@ -33,8 +33,8 @@ pub(super) struct PlaceholderTypes {
 
 impl PlaceholderTypes {
     /// Creates an empty table whose ids start at `first`.
-    pub(super) fn starting_at(first: u32) -> Self {
-        PlaceholderTypes { first_id: first, ..PlaceholderTypes::default() }
+    pub(super) fn starting_at(first_id: u32) -> Self {
+        PlaceholderTypes { first_id, ..PlaceholderTypes::default() }
     }
 
     /// Returns the id of the placeholder type that `owner` identifies, if it has been created.

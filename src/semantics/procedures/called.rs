@@ -100,8 +100,8 @@ impl<'t> EffectCollector<'t> {
             let dummy_effects = interface.map_or(Vec::new(), |interface| effects(&interface));
             return match bound.map(|bound| bound.passed_object.clone()) {
                 Some(PassedObject::First) => dummy_effects.into_iter().skip(1).collect(),
-                Some(PassedObject::Named(object_dummy)) => {
-                    dummy_effects.into_iter().filter(|(name, _)| *name != object_dummy).collect()
+                Some(PassedObject::Named(object)) => {
+                    dummy_effects.into_iter().filter(|(name, _)| *name != object).collect()
                 }
                 Some(PassedObject::NoPass) | None => dummy_effects,
             };

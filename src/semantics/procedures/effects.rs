@@ -19,25 +19,25 @@ use crate::names::{BaseType, PartClass, Resolved, SymbolId, SymbolKind};
 
 /// Collects the effects of a unit's own statements.
 pub fn effects(tree: &Tree, resolved: &Resolved, statements: &[StatementId]) -> Effects {
-    let known_procedures = KnownProcedures { changes_nothing: &|_| false, argument_effects: &|_| None };
-    effects_with_known_callees(tree, resolved, statements, &known_procedures)
+    let known = KnownProcedures { changes_nothing: &|_| false, argument_effects: &|_| None };
+    effects_with_known_callees(tree, resolved, statements, &known)
 }
 
-/// Like [`effects`], but also uses the facts about callees in `known_procedures`.
+/// Like [`effects`], but also uses the facts about callees in `known`.
 pub fn effects_with_known_callees(
     tree: &Tree,
     resolved: &Resolved,
     statements: &[StatementId],
-    known_procedures: &KnownProcedures<'_>,
+    known: &KnownProcedures<'_>,
 ) -> Effects {
-    let results = result_variables(tree, resolved, statements);
+    let result_variables = result_variables(tree, resolved, statements);
     let mut collector = EffectCollector {
         tree,
         resolved,
-        known: known_procedures,
+        known,
         id: StatementId::default(),
         position: FlowPosition::default(),
-        result_variables: results,
+        result_variables,
         function_references: Vec::new(),
         is_certain: true,
         in_call: false,
@@ -315,10 +315,8 @@ impl<'t> EffectCollector<'t> {
     /// Records the io-unit of WRITE (R1201). A variable that is not an integer may be an internal file.
     fn output_unit(&mut self, unit: &Reference) {
         let symbol = unit.as_name().and_then(|name| self.resolved.symbol_at(self.id, name.name));
-        let is_number = symbol
-            .and_then(|symbol| self.resolved.symbol(symbol).type_)
-            .is_some_and(|type_| type_.base == BaseType::Integer);
-        if !is_number {
+        let type_ = symbol.and_then(|symbol| self.resolved.symbol(symbol).type_);
+        if type_.is_none_or(|type_| type_.base != BaseType::Integer) {
             self.define(unit, DefinitionKind::Other, false);
         }
     }
@@ -361,9 +359,7 @@ impl<'t> EffectCollector<'t> {
         while let Some(&function) = functions.get(next) {
             next += 1;
             let tree = self.tree;
-            let StatementKind::Assignment { target, value } = &tree.statements[function].kind else {
-                continue;
-            };
+            let StatementKind::Assignment { target, value } = &tree.statements[function].kind else { continue };
             walk_subexpressions(value, &mut |expression| {
                 if !is_dummy_of(target, expression) {
                     self.record_scalar_use(expression, true);
@@ -393,15 +389,15 @@ impl<'t> EffectCollector<'t> {
     }
 
     /// Records that the statement uses a scalar, and whether the scalar's value flows into the statement's results.
-    pub(super) fn record_use(&mut self, (symbol, components): (SymbolId, Vec<Name>), flows: bool) {
+    pub(super) fn record_use(&mut self, (symbol, components): (SymbolId, Vec<Name>), is_data_flow: bool) {
         let variable = self.effects.variables.intern(symbol, components);
-        self.effects.uses.push(Use { position: self.position, variable, is_data_flow: flows });
+        self.effects.uses.push(Use { position: self.position, variable, is_data_flow });
     }
 
     /// Records the use of an expression that is a scalar variable.
-    pub(super) fn record_scalar_use(&mut self, expression: &Expression, flows: bool) {
+    pub(super) fn record_scalar_use(&mut self, expression: &Expression, is_data_flow: bool) {
         if let Some(scalar) = self.scalar(expression) {
-            self.record_use(scalar, flows);
+            self.record_use(scalar, is_data_flow);
         }
     }
 

@@ -86,9 +86,8 @@ impl<'t> FileProcedures<'t> {
                 let entry = procedures.by_name.entry((module, subprogram.name.name));
                 entry.and_modify(|ambiguous_unit| *ambiguous_unit = None).or_insert(Some(id));
             }
-            let host_scope = procedures.statements_by_unit[id]
-                .last()
-                .and_then(|&last| resolved.parent_scope(resolved.scope_of(last)));
+            let last = procedures.statements_by_unit[id].last();
+            let host_scope = last.and_then(|&last| resolved.parent_scope(resolved.scope_of(last)));
             if unit.parent.is_some()
                 && let Some(symbol) = host_scope.and_then(|host_scope| resolved.find(host_scope, subprogram.name.name))
             {
@@ -152,9 +151,8 @@ impl<'t> FileProcedures<'t> {
     pub fn location(&self, symbol: SymbolId) -> Option<ProcedureLocation<'_>> {
         let procedure = self.resolved.symbol(symbol);
         // A generic name may also be the name of one of its specific procedures.
-        if let Some(unit) =
-            self.contained_unit(symbol).filter(|_| !matches!(procedure.kind, SymbolKind::Generic { .. }))
-        {
+        let is_generic = matches!(procedure.kind, SymbolKind::Generic { .. });
+        if let Some(unit) = self.contained_unit(symbol).filter(|_| !is_generic) {
             return Some(ProcedureLocation::ThisFile(unit));
         }
         let is_procedure = matches!(
@@ -273,7 +271,7 @@ impl<'t> FileProcedures<'t> {
     }
 
     /// Collects the effects of a unit's own statements, with additional knowledge about its callees.
-    pub fn effects_with_known_callees(&self, unit: UnitId, known_procedures: &KnownProcedures<'_>) -> Effects {
-        effects_with_known_callees(self.tree, self.resolved, &self.statements_by_unit[unit], known_procedures)
+    pub fn effects_with_known_callees(&self, unit: UnitId, known: &KnownProcedures<'_>) -> Effects {
+        effects_with_known_callees(self.tree, self.resolved, &self.statements_by_unit[unit], known)
     }
 }

@@ -27,14 +27,11 @@ impl FileProcedures<'_> {
     /// scalars that are visible under the same names at `statement` are included.
     fn nonlocal_scalars(&self, statement: StatementId, procedures: Vec<UnitId>) -> NonlocalScalars {
         let mut scalars = NonlocalScalars::default();
+        let corresponding = |&symbol: &SymbolId| self.corresponding_symbol(statement, symbol);
         for unit in self.with_callees(procedures) {
-            let unit_scalars = self.own_nonlocal_scalars(unit);
-            scalars
-                .defined
-                .extend(unit_scalars.defined.iter().filter_map(|&symbol| self.corresponding_symbol(statement, symbol)));
-            scalars
-                .used
-                .extend(unit_scalars.used.iter().filter_map(|&symbol| self.corresponding_symbol(statement, symbol)));
+            let NonlocalScalars { defined, used } = self.own_nonlocal_scalars(unit);
+            scalars.defined.extend(defined.iter().filter_map(corresponding));
+            scalars.used.extend(used.iter().filter_map(corresponding));
         }
         scalars
     }
@@ -60,12 +57,8 @@ impl FileProcedures<'_> {
     /// Returns the file's procedures that the statement at a position may reference.
     pub fn callees_at(&self, unit: UnitId, position: FlowPosition) -> Vec<UnitId> {
         let callees = self.callees(unit);
-        let later_callees = &callees[callees.partition_point(|&(call_position, _)| call_position < position)..];
-        later_callees
-            .iter()
-            .take_while(|&&(call_position, _)| call_position == position)
-            .map(|&(_, callee)| callee)
-            .collect()
+        let rest = &callees[callees.partition_point(|&(call, _)| call < position)..];
+        rest.iter().take_while(|&&(call, _)| call == position).map(|&(_, callee)| callee).collect()
     }
 
     /// Extends the effects of a unit with the non-local scalars that its callees define and use.
@@ -74,8 +67,8 @@ impl FileProcedures<'_> {
         for callees in self.callees(unit).chunk_by(|previous, next| previous.0 == next.0) {
             let (position, procedures) = (callees[0].0, callees.iter().map(|&(_, callee)| callee).collect());
             let statement = self.statements(unit)[position.index()];
-            let NonlocalScalars { defined, used: used_scalars } = self.nonlocal_scalars(statement, procedures);
-            if defined.is_empty() && used_scalars.is_empty() {
+            let NonlocalScalars { defined, used } = self.nonlocal_scalars(statement, procedures);
+            if defined.is_empty() && used.is_empty() {
                 continue;
             }
             is_sorted = false;
@@ -86,7 +79,7 @@ impl FileProcedures<'_> {
                     let kind = DefinitionKind::CallArgument;
                     effects.definitions.push(Definition { position, variable, kind, kills: false });
                 }
-                if used_scalars.contains(&symbol) {
+                if used.contains(&symbol) {
                     effects.uses.push(Use { position, variable, is_data_flow: true });
                 }
             }
@@ -130,20 +123,10 @@ impl FileProcedures<'_> {
             let is_evident = |definition: &&Definition| {
                 definition.kills || !matches!(definition.kind, DefinitionKind::FunctionArgument | DefinitionKind::Other)
             };
-            let defined = effects
-                .definitions
-                .iter()
-                .filter(is_evident)
-                .map(|definition| effects.variables.symbol(definition.variable));
-            let used_scalars = effects
-                .uses
-                .iter()
-                .filter(|usage| usage.is_data_flow)
-                .map(|usage| effects.variables.symbol(usage.variable));
-            NonlocalScalars {
-                defined: defined.filter(is_nonlocal).collect(),
-                used: used_scalars.filter(is_nonlocal).collect(),
-            }
+            let symbol = |variable| effects.variables.symbol(variable);
+            let defined = effects.definitions.iter().filter(is_evident).map(|definition| symbol(definition.variable));
+            let used = effects.uses.iter().filter(|usage| usage.is_data_flow).map(|usage| symbol(usage.variable));
+            NonlocalScalars { defined: defined.filter(is_nonlocal).collect(), used: used.filter(is_nonlocal).collect() }
         })
     }
 
@@ -151,6 +134,7 @@ impl FileProcedures<'_> {
     fn own_nonlocal_arrays(&self, unit: UnitId) -> &NonlocalArrays {
         self.nonlocal_arrays[unit].get_or_init(|| {
             let (tree, resolved) = (self.tree, self.resolved);
+            let is_array = |class: &PartClass| matches!(class, PartClass::Array { .. });
             let mut arrays = NonlocalArrays::new();
             for &id in self.statements(unit) {
                 walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
@@ -158,10 +142,7 @@ impl FileProcedures<'_> {
                         && let Some((first, components)) = reference.parts.split_first()
                         && let Some(symbol) = resolved.symbol_at(id, first.name.name)
                         && self.is_nonlocal(unit, symbol)
-                        && resolved
-                            .classify(tree, id, reference)
-                            .iter()
-                            .any(|class| matches!(class, PartClass::Array { .. }))
+                        && resolved.classify(tree, id, reference).iter().any(is_array)
                     {
                         arrays.insert((symbol, components.iter().map(|part| part.name.name).collect()));
                     }

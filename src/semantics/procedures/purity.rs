@@ -30,14 +30,13 @@ impl FileProcedures<'_> {
     fn purity_dependencies(&self, unit: UnitId) -> Option<Vec<UnitId>> {
         let subprogram = self.function(unit)?;
         let callees = RefCell::new(Vec::new());
-        let note = |symbol: SymbolId| {
+        let record_callee = |symbol: SymbolId| {
             let Some(ProcedureLocation::ThisFile(unit)) = self.location(symbol) else { return false };
             callees.borrow_mut().push(unit);
             true
         };
-        let effects = self
-            .effects_with_known_callees(unit, &KnownProcedures { changes_nothing: &note, argument_effects: &|_| None });
-        let effects = self.with_implicit_effects(unit, effects);
+        let known = KnownProcedures { changes_nothing: &record_callee, argument_effects: &|_| None };
+        let effects = self.with_implicit_effects(unit, self.effects_with_known_callees(unit, &known));
         self.is_without_side_effects(subprogram, unit, &effects).then(|| callees.into_inner())
     }
 
@@ -52,12 +51,8 @@ impl FileProcedures<'_> {
         }
         let is_own_variable = |symbol: SymbolId| {
             let variable = self.resolved.symbol(symbol);
-            self.is_local(unit, variable)
-                && !(variable.is_dummy
-                    || variable.in_common
-                    || variable.is_saved
-                    || variable.is_equivalenced
-                    || variable.is_pointer)
+            let is_shared = variable.is_dummy || variable.in_common || variable.is_equivalenced || variable.is_pointer;
+            self.is_local(unit, variable) && !is_shared && !variable.is_saved
         };
         effects.calls.is_empty()
             && !effects.has_implicit_call()
@@ -87,9 +82,8 @@ impl FileProcedures<'_> {
 
     /// Returns the effects of a unit's own statements, and its implicit effects.
     pub fn effects(&self, unit: UnitId) -> Effects {
-        let known_procedures =
-            KnownProcedures { changes_nothing: &|symbol| self.is_pure(symbol), argument_effects: &|_| None };
-        self.with_implicit_effects(unit, self.effects_with_known_callees(unit, &known_procedures))
+        let known = KnownProcedures { changes_nothing: &|symbol| self.is_pure(symbol), argument_effects: &|_| None };
+        self.with_implicit_effects(unit, self.effects_with_known_callees(unit, &known))
     }
 
     /// Returns the host variables that internal procedures may change, given the effects of each internal procedure.
@@ -100,9 +94,8 @@ impl FileProcedures<'_> {
         };
         let mut changed = BTreeSet::new();
         for (&unit, effects) in internal {
-            changed.extend(
-                effects.changes.iter().map(|&(symbol, _)| symbol).filter(|&symbol| is_host_variable(unit, symbol)),
-            );
+            let symbols = effects.changes.iter().map(|&(symbol, _)| symbol);
+            changed.extend(symbols.filter(|&symbol| is_host_variable(unit, symbol)));
         }
         changed
     }

@@ -39,22 +39,18 @@ pub struct StopReport {
 }
 
 impl StopReport {
-    /// Finds the statements that print messages and clean up just before a STOP. `statements` holds the statements of the
-    /// STOP's unit in order.
+    /// Finds the statements that print messages and clean up just before a STOP. `statements` holds the statements of
+    /// the STOP's unit in order.
     pub fn new(tree: &Tree, statements: &[StatementId], stop: StatementId) -> Self {
         let end = statements.partition_point(|&statement| statement < stop);
         let start = start_of_report(tree, statements, end);
         let is_choice = |construct: ConstructId| {
             matches!(tree.constructs[construct].kind, ConstructKind::If | ConstructKind::SelectCase)
         };
-        let is_exceptional = matches!(tree.statements[stop].kind, StatementKind::If { .. })
+        let is_conditional_or_in_subprogram = matches!(tree.statements[stop].kind, StatementKind::If { .. })
             || tree.construct_of[stop].is_some_and(is_choice)
             || tree.unit_of[stop].is_none_or(|unit| tree.units[unit].kind != UnitKind::MainProgram);
-        StopReport {
-            start,
-            message: printed_text(tree, &statements[start..end]),
-            is_conditional_or_in_subprogram: is_exceptional,
-        }
+        StopReport { start, message: printed_text(tree, &statements[start..end]), is_conditional_or_in_subprogram }
     }
 
     /// Returns whether the STOP follows an error message and is also either conditional or in a subprogram.
@@ -71,10 +67,8 @@ impl StopReport {
 /// Returns the message that the output statements and calls at the beginning of a block print.
 pub fn opening_message(tree: &Tree, block: &[StatementId]) -> String {
     let reports = |id: &&StatementId| {
-        matches!(
-            tree.statements[**id].kind.executed_statement(),
-            StatementKind::InputOutput(_) | StatementKind::Call { .. }
-        )
+        let kind = tree.statements[**id].kind.executed_statement();
+        matches!(kind, StatementKind::InputOutput(_) | StatementKind::Call { .. })
     };
     printed_text(tree, &block[..block.iter().take(MAX_REPORT_STATEMENTS).take_while(reports).count()])
 }
@@ -127,10 +121,8 @@ fn printed_text(tree: &Tree, statements: &[StatementId]) -> String {
         {
             output.items.iter().for_each(|item| add_literals(tree, item, &mut texts));
         } else if let StatementKind::Call { procedure } = kind {
-            procedure
-                .arguments()
-                .filter_map(|argument| argument.expression())
-                .for_each(|argument| add_literals(tree, argument, &mut texts));
+            let arguments = procedure.arguments().filter_map(|argument| argument.expression());
+            arguments.for_each(|argument| add_literals(tree, argument, &mut texts));
         }
     }
     texts.iter().flat_map(|text| text.split_whitespace()).collect::<Vec<_>>().join(" ")
@@ -138,8 +130,7 @@ fn printed_text(tree: &Tree, statements: &[StatementId]) -> String {
 
 fn add_literals(tree: &Tree, expression: &Expression, texts: &mut Vec<String>) {
     if let ExpressionKind::Binary(operations) = &expression.kind {
-        texts.extend(literal_text(tree, &operations.first));
-        texts.extend(operations.rest.iter().filter_map(|(_, operand)| literal_text(tree, operand)));
+        texts.extend(operations.operands().filter_map(|operand| literal_text(tree, operand)));
     }
     texts.extend(literal_text(tree, expression));
 }

@@ -68,15 +68,15 @@ impl<K: Copy + Eq + Hash, V: Clone> Summaries<K, V> {
                 match references(key) {
                     Dependencies::None(summary) => self.store(key, summary),
                     Dependencies::Keys(references) => {
-                        let stack_position = open.len();
+                        let (stack_index, lowlink) = (open.len(), open.len());
                         open.push(key);
-                        stack_positions.insert(key, stack_position);
+                        stack_positions.insert(key, stack_index);
                         path.push(PendingKey {
                             key,
                             references,
                             visited_count: 0,
-                            stack_index: stack_position,
-                            lowlink: stack_position,
+                            stack_index,
+                            lowlink,
                             is_in_cycle: false,
                         });
                     }
@@ -95,22 +95,22 @@ impl<K: Copy + Eq + Hash, V: Clone> Summaries<K, V> {
                 }
                 continue;
             }
-            let Some(finished_step) = path.pop() else { break };
-            if finished_step.lowlink < finished_step.stack_index {
+            let Some(finished) = path.pop() else { break };
+            if finished.lowlink < finished.stack_index {
                 if let Some(above) = path.last_mut() {
-                    above.lowlink = above.lowlink.min(finished_step.lowlink);
+                    above.lowlink = above.lowlink.min(finished.lowlink);
                 }
                 continue;
             }
             // All keys that lead back to this key come after it.
-            let cycle = open.split_off(finished_step.stack_index);
+            let cycle = open.split_off(finished.stack_index);
             for &key in &cycle {
                 stack_positions.remove(&key);
                 self.store(key, conservative.clone());
             }
-            if cycle.len() == 1 && !finished_step.is_in_cycle {
-                let summary = summarise(finished_step.key, &finished_step.references);
-                self.store(finished_step.key, summary);
+            if cycle.len() == 1 && !finished.is_in_cycle {
+                let summary = summarise(finished.key, &finished.references);
+                self.store(finished.key, summary);
             }
         }
         self.cached(key).unwrap_or_else(|| conservative.clone())

@@ -171,12 +171,8 @@ impl<'f, 't> SiteFinder<'f, 't> {
         sites: &mut Vec<DesignatedSite<'t>>,
     ) {
         if let ExpressionKind::Unary(operator, operand) = &expression.kind {
-            sites.extend(self.operation_site(
-                context,
-                OperatorName::unary(*operator),
-                &[Some(operand)],
-                expression.span,
-            ));
+            let name = OperatorName::unary(*operator);
+            sites.extend(self.operation_site(context, name, &[Some(operand)], expression.span));
         }
         let ExpressionKind::Binary(operations) = &expression.kind else { return };
         // A chain of powers associates to the right, so the operands of each power are not adjacent in it.
@@ -186,12 +182,8 @@ impl<'f, 't> SiteFinder<'f, 't> {
         let mut left = Some(&operations.first);
         for (operator, right) in &operations.rest {
             let span = Span { end: right.span.end.max(expression.span.start), ..expression.span };
-            sites.extend(self.operation_site(
-                context,
-                OperatorName::binary(*operator),
-                &[left.take(), Some(right)],
-                span,
-            ));
+            let operands = [left.take(), Some(right)];
+            sites.extend(self.operation_site(context, OperatorName::binary(*operator), &operands, span));
         }
     }
 
@@ -238,12 +230,8 @@ impl<'f, 't> SiteFinder<'f, 't> {
         let target = designator(target.clone());
         let span = Span { end: value.span.end.max(target.span.end), ..target.span };
         let arguments = vec![operand_argument(Some(Cow::Owned(target))), operand_argument(Some(Cow::Borrowed(value)))];
-        self.resolve_operator(
-            context,
-            new_site(context.statement, CallForm::Assignment, "=", span, arguments),
-            &["="],
-            &structures,
-        )
+        let site = new_site(context.statement, CallForm::Assignment, "=", span, arguments);
+        self.resolve_operator(context, site, &["="], &structures)
     }
 
     /// Finds the procedures that may define an operation or an assignment. Returns `None` if no procedure of the
@@ -271,11 +259,8 @@ impl<'f, 't> SiteFinder<'f, 't> {
                     .extend(bindings.map(Overload::from_binding).filter(|overload| passes_operand(overload, position)));
             }
         }
-        overloads.retain(|overload| {
-            overload
-                .interface()
-                .is_none_or(|interface| overload::fit(context, &site.arguments, interface) != ArgumentFit::No)
-        });
+        let may_fit = |interface| overload::fit(context, &site.arguments, interface) != ArgumentFit::No;
+        overloads.retain(|overload| overload.interface().is_none_or(may_fit));
         (!overloads.is_empty()).then(|| self.select_overloads(context, site, overloads, None, is_closed))
     }
 
@@ -296,16 +281,12 @@ impl<'f, 't> SiteFinder<'f, 't> {
             }
             overload.interface().map_or(ArgumentFit::Maybe, |interface| overload::fit(context, &arguments, interface))
         };
-        let overload_fits: Vec<ArgumentFit> = overloads.iter().map(fit).collect();
-        let best = overload_fits.iter().copied().max().unwrap_or(ArgumentFit::No);
+        let fits: Vec<ArgumentFit> = overloads.iter().map(fit).collect();
+        let best = fits.iter().copied().max().unwrap_or(ArgumentFit::No);
         // If nothing fits, a type here differs from the compiler's, and every overload remains possible.
         let minimum_fit = best.min(ArgumentFit::Maybe);
-        let candidates: Vec<_> = overloads
-            .iter()
-            .zip(overload_fits)
-            .filter(|(_, fit)| *fit >= minimum_fit)
-            .map(|(overload, _)| overload)
-            .collect();
+        let fitting = overloads.iter().zip(fits).filter(|(_, fit)| *fit >= minimum_fit);
+        let candidates: Vec<_> = fitting.map(|(overload, _)| overload).collect();
         let Some(first) = candidates.first() else { return (site, Vec::new()) };
         if let Some(object) = object {
             if candidates.iter().any(|overload| overload.passed_object != first.passed_object) {
@@ -378,7 +359,6 @@ fn new_site<'t>(
     span: Span,
     arguments: Vec<SiteArgument<'t>>,
 ) -> CallSite<'t> {
-    let resolution = CallResolution::Unknown;
     CallSite {
         statement,
         form,
@@ -390,7 +370,7 @@ fn new_site<'t>(
         arguments,
         interface: None,
         external: None,
-        resolution,
+        resolution: CallResolution::Unknown,
     }
 }
 

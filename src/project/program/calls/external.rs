@@ -70,9 +70,9 @@ impl ExternalProcedures {
         for located in definitions {
             by_name.entry(located.1.name.clone()).or_default().push(located);
         }
-        for same_name_definitions in by_name.values_mut() {
-            if same_name_definitions.iter().any(|(file, definition)| is_named(file) && !definition.is_beside_program) {
-                same_name_definitions.retain(|(file, _)| is_named(file));
+        for namesakes in by_name.values_mut() {
+            if namesakes.iter().any(|(file, definition)| is_named(file) && !definition.is_beside_program) {
+                namesakes.retain(|(file, _)| is_named(file));
             }
         }
         ExternalProcedures { by_name, layout }
@@ -108,11 +108,8 @@ impl ExternalProcedures {
 
     /// Like `has_namesakes`, but ignores procedures in files that have a main program.
     pub(super) fn has_shared_namesakes(&self, name: &str) -> bool {
-        let mut shared = self
-            .definitions_named(name)
-            .iter()
-            .filter(|(_, definition)| !definition.is_beside_program)
-            .map(|(_, definition)| definition.fingerprint);
+        let shared = self.definitions_named(name).iter().filter(|(_, definition)| !definition.is_beside_program);
+        let mut shared = shared.map(|(_, definition)| definition.fingerprint);
         shared.next().is_some_and(|first| shared.any(|fingerprint| fingerprint != first))
     }
 
@@ -136,10 +133,9 @@ impl ExternalProcedures {
     ) -> Vec<&LocatedDefinition> {
         let path = &user.source.texts.root().path;
         let is_foreign = |(file, definition): &&LocatedDefinition| definition.is_beside_program && file != path;
-        let suitable = self
-            .definitions_named(name)
-            .iter()
-            .filter(|(file, definition)| suitable(definition) && !self.layout.is_foreign(file, path));
+        let namesakes = self.definitions_named(name).iter();
+        let suitable =
+            namesakes.filter(|(file, definition)| suitable(definition) && !self.layout.is_foreign(file, path));
         let (foreign, mut chosen): (Vec<_>, Vec<_>) = suitable.partition(is_foreign);
         if chosen.len() > 1 {
             let files: Vec<&Path> = chosen.iter().map(|(file, _)| file.as_path()).collect();
@@ -153,7 +149,7 @@ impl ExternalProcedures {
         }
         let mut distinct: Vec<&LocatedDefinition> = Vec::new();
         for candidate in chosen {
-            if distinct.iter().all(|earlier_candidate| earlier_candidate.1.fingerprint != candidate.1.fingerprint) {
+            if distinct.iter().all(|earlier| earlier.1.fingerprint != candidate.1.fingerprint) {
                 distinct.push(candidate);
             }
         }

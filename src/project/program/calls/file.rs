@@ -119,15 +119,10 @@ impl<'t> FileCalls<'t> {
         let mut callees = Vec::new();
         for site in self.sites(statement) {
             let names = site.arguments.iter().filter_map(|argument| argument.reference()?.as_name());
-            let procedure_arguments = names
+            let passed = names
                 .filter_map(|name| self.named_procedure(self.procedures.resolved.symbol_at(statement, name.name)?));
-            callees.extend(
-                site.candidates()
-                    .into_iter()
-                    .flatten()
-                    .chain(procedure_arguments)
-                    .filter_map(ProcedureLocation::unit_in_this_file),
-            );
+            let locations = site.candidates().into_iter().flatten().chain(passed);
+            callees.extend(locations.filter_map(ProcedureLocation::unit_in_this_file));
         }
         callees
     }
@@ -211,11 +206,10 @@ impl<'t> FileCalls<'t> {
     /// Returns the library procedure that a call invokes, given that no procedure of the project was found for it.
     fn library_procedure(&self, site: &CallSite<'t>) -> Option<LibraryProcedure> {
         let is_named = matches!(site.form, CallForm::Direct | CallForm::Undeclared);
-        let library_entry =
-            library_procedure(site.name).filter(|_| is_named && !self.externals().is_defined(site.name));
+        let listed = library_procedure(site.name).filter(|_| is_named && !self.externals().is_defined(site.name));
         let is_in_c = matches!(site.form, CallForm::Direct | CallForm::Generic)
             && site.interface.is_some_and(ProcedureInterface::changes_arguments_only);
-        library_entry.or(is_in_c.then_some(LibraryProcedure::ChangesAnyArgument))
+        listed.or(is_in_c.then_some(LibraryProcedure::ChangesAnyArgument))
     }
 
     /// Returns the procedures that a call of an external name may invoke. An ENTRY is returned as `None`, which stands

@@ -37,10 +37,8 @@ impl<P> PublicProcedures<P> {
         let text = |name| tree.names.text(name).to_owned();
         let public = procedures.public_procedures().into_iter();
         let entries = public.filter_map(|(unit, module, name)| {
-            Some((
-                (module.map(text), text(name)),
-                PublicProcedure { summary: summary_of(unit)?, digest: OnceLock::new() },
-            ))
+            let procedure = PublicProcedure { summary: summary_of(unit)?, digest: OnceLock::new() };
+            Some(((module.map(text), text(name)), procedure))
         });
         PublicProcedures { by_name: entries.collect(), has_program: tree.has_main_program() }
     }

@@ -170,9 +170,8 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
         let symbol = self.sums.scan.symbol(id, array)?;
         let rank = usize::from(self.sums.resolved.symbol(symbol).shape.as_ref()?.rank);
         if let DataClass::Allocatable(name) | DataClass::Pointer(name) = self.sums.class(id, array) {
-            return Some(
-                (0..rank).map(|dimension| extent_of(SizeOperand::Variable(name.clone()), dimension)).collect(),
-            );
+            let extent = |dimension| extent_of(SizeOperand::Variable(name.clone()), dimension);
+            return Some((0..rank).map(extent).collect());
         }
         if !self.sums.is_own_variable(id, symbol) {
             return None;
@@ -220,10 +219,8 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
                         let array = sums.scan.symbol(write.statement, array).filter(|_| array.as_name().is_some());
                         array.is_some_and(|array| array == symbol || Some(array) == original)
                     };
-                    if self
-                        .array_operands(write.statement, value)
-                        .is_some_and(|operands| !operands.into_iter().any(keeps_shape))
-                    {
+                    let operands = self.array_operands(write.statement, value);
+                    if operands.is_some_and(|operands| !operands.into_iter().any(keeps_shape)) {
                         return None;
                     }
                 }

@@ -20,12 +20,11 @@ pub(super) fn add_caller_facts(
     let has_known_calls = |&node: &usize| {
         let (procedure, name) = (&program.nodes[node], graph.name(node));
         // A file contributes its procedures once for each of its configurations.
-        let mut same_name_procedures = graph.procedures_named(name).iter().map(|&candidate| &program.nodes[candidate]);
+        let mut namesakes = graph.procedures_named(name).iter().map(|&candidate| &program.nodes[candidate]);
         let mut calls = procedure.callers.iter();
         (has_main || procedure.data.is_private)
             && !procedure.callers.is_empty()
-            && same_name_procedures
-                .all(|candidate| candidate.path == procedure.path && candidate.data.line == procedure.data.line)
+            && namesakes.all(|candidate| candidate.path == procedure.path && candidate.data.line == procedure.data.line)
             && calls.all(|&(caller, call)| call.actuals.is_some() && graph.targets(caller, call.callee).name == name)
             && graph.callers(node).all(|caller| !graph.is_untimed(caller))
     };
@@ -50,9 +49,8 @@ impl CallerSolver<'_, '_> {
             procedure.callers.iter().filter_map(|(caller, call)| Some((*caller, call.actuals.as_ref()?))).collect();
         let Some(&(caller, first)) = calls.first() else { return Vec::new() };
         let path = self.program.nodes[caller].path;
-        let has_several_calls = calls
-            .iter()
-            .any(|&(other_caller, call)| call.line != first.line || self.program.nodes[other_caller].path != path);
+        let has_several_calls =
+            calls.iter().any(|&(other, call)| call.line != first.line || self.program.nodes[other].path != path);
         let mut facts = Vec::new();
         for (dummy, extents) in &first.arrays {
             for (dimension, sum) in extents.iter().enumerate() {
@@ -62,9 +60,8 @@ impl CallerSolver<'_, '_> {
                 let is_consistent = |&(caller, call): &(usize, &ActualSizes)| {
                     // An optional argument that is absent has no extents.
                     let Some((_, extents)) = call.arrays.iter().find(|(name, _)| name == dummy) else { return true };
-                    let actual_extent =
-                        extents.get(dimension).and_then(|sum| self.resolve_extents(caller, sum.as_ref()?));
-                    actual_extent.is_some() && actual_extent == self.to_caller_terms(caller, call, &extent)
+                    let actual = extents.get(dimension).and_then(|sum| self.resolve_extents(caller, sum.as_ref()?));
+                    actual.is_some() && actual == self.to_caller_terms(caller, call, &extent)
                 };
                 // A single call with its own array is as suspect as the callee. The preconditions of the callee are
                 // checked at that call, which shows both.
@@ -98,7 +95,10 @@ impl CallerSolver<'_, '_> {
             SizeOperand::Variable(_) | SizeOperand::Local(..) => Some(SizeSum::atom(operand.clone())),
             SizeOperand::Sibling(_) => None,
         })?;
-        let is_fixed = |operand: &SizeOperand| !matches!(operand, SizeOperand::Variable(variable) if !self.effects.is_fixed_in(variable, name));
+        let is_fixed = |operand: &SizeOperand| {
+            let SizeOperand::Variable(variable) = operand else { return true };
+            self.effects.is_fixed_in(variable, name)
+        };
         let is_valid = sum.atoms().all(is_fixed);
         is_valid.then_some(sum)
     }
@@ -123,10 +123,9 @@ impl CallerSolver<'_, '_> {
     /// Rewrites a caller's size expression in terms of the callee's dummy arguments and module variables.
     fn to_callee_terms(&self, caller: usize, call: &ActualSizes, sum: &SizeSum) -> Option<SizeSum> {
         replace_operands(&self.resolve_extents(caller, sum)?, &mut |operand| {
-            let scalar = call
-                .scalars
-                .iter()
-                .find_map(|(dummy, value)| solve_for(operand, SizeOperand::Local(dummy.clone(), None), value));
+            let mut scalars = call.scalars.iter();
+            let scalar =
+                scalars.find_map(|(dummy, value)| solve_for(operand, SizeOperand::Local(dummy.clone(), None), value));
             scalar.or_else(|| match operand {
                 SizeOperand::Variable(_) => Some(SizeSum::atom(operand.clone())),
                 SizeOperand::Local(name, element @ Some(_)) => {

@@ -143,7 +143,9 @@ impl DefinitionCollector<'_, '_> {
             let interface = symbol.and_then(|symbol| resolved.symbol(symbol).kind.interface());
             interface.is_some_and(|interface| !interface.is_external && !interface.is_bind_c)
         };
-        if matches!(&change, DataChange::Passed(argument) if !pending.is_empty() && is_in_project(&text.callee(argument.callee).name))
+        if let DataChange::Passed(argument) = &change
+            && !pending.is_empty()
+            && is_in_project(&text.callee(argument.callee).name)
         {
             return;
         }
@@ -151,10 +153,9 @@ impl DefinitionCollector<'_, '_> {
             let Some(table) = resolved.derived_type(type_).filter(|table| table.module.is_some()) else { continue };
             if self.recorded_structures.insert((type_, change.clone())) {
                 self.untimed.define(DataSubject::Components(table.name.clone()), change.clone());
-                let stored = table
-                    .components
-                    .iter()
-                    .filter(|component| !component.attributes.pointer && !component.attributes.allocatable);
+                let components = table.components.iter();
+                let stored =
+                    components.filter(|component| !component.attributes.pointer && !component.attributes.allocatable);
                 pending.extend(stored.filter_map(|component| component.type_?.derived()).chain(table.parent));
             }
         }

@@ -23,10 +23,11 @@ pub(super) fn declarations(scan: &FileScan<'_>) -> Vec<DataDeclaration> {
     let mut initialised = Vec::new();
     for (id, statement) in tree.statements.iter_enumerated() {
         let Some(module) = tree.unit_of[id].and_then(|unit| tree.module_name(unit)) else { continue };
+        let constant =
+            |value| resolved.integer_constant(tree, id, value).map_or(InitialData::Unknown, InitialData::Constant);
         if let StatementKind::Data(sets) = &statement.kind {
             for (variable, value) in sets.iter().flat_map(data_values) {
-                let initial =
-                    resolved.integer_constant(tree, id, value).map_or(InitialData::Unknown, InitialData::Constant);
+                let initial = constant(value);
                 initialised.extend(tracked_variable(tree, resolved, id, variable.name).map(|name| (name, initial)));
             }
         }
@@ -35,28 +36,23 @@ pub(super) fn declarations(scan: &FileScan<'_>) -> Vec<DataDeclaration> {
             let (name, is_private) = if let ScopeKind::Type(type_) = resolved.scope_kind(resolved.scope_of(id)) {
                 (tracked_component(tree, module, type_, declaration, entity), false)
             } else {
-                (
-                    tracked_variable(tree, resolved, id, entity.name.name),
-                    scan.is_protected(module, id, entity.name.name),
-                )
+                let name = entity.name.name;
+                (tracked_variable(tree, resolved, id, name), scan.is_protected(module, id, name))
             };
             let Some(name) = name else { continue };
             let initial = match entity.initial.as_deref() {
                 None => InitialData::Undefined,
                 Some(Initializer::Pointer(target)) if is_null(tree, target) => InitialData::Undefined,
-                Some(Initializer::Value(value)) => {
-                    resolved.integer_constant(tree, id, value).map_or(InitialData::Unknown, InitialData::Constant)
-                }
+                Some(Initializer::Value(value)) => constant(value),
                 Some(Initializer::Pointer(_) | Initializer::Slashes(_)) => InitialData::Unknown,
             };
             declarations.push(DataDeclaration { name, initial, is_private, line: line_of(tree, id) });
         }
     }
     for (name, initial) in initialised {
-        declarations
-            .iter_mut()
-            .filter(|declared| declared.name == name)
-            .for_each(|declared| declared.initial = initial);
+        for declared in declarations.iter_mut().filter(|declared| declared.name == name) {
+            declared.initial = initial;
+        }
     }
     declarations
 }

@@ -49,19 +49,15 @@ pub fn data_class(tree: &Tree, resolved: &Resolved, symbol: SymbolId, components
         }
         let class =
             class_constructor(variable.type_, variable.shape.as_ref(), variable.is_allocatable, variable.is_pointer);
-        return class
-            .and_then(|class| variable_name(tree, resolved, symbol).map(class))
-            .unwrap_or(DataClass::Untracked);
+        let named = class.and_then(|class| variable_name(tree, resolved, symbol).map(class));
+        return named.unwrap_or(DataClass::Untracked);
     };
     let component_of =
         |type_: Option<SymbolType>, name: Name| resolved.component_with_owner(type_?.derived()?, tree.names.text(name));
     let object = parents.iter().fold(variable.type_, |type_, &name| component_of(type_, name)?.0.type_);
     let Some((component, owner)) = component_of(object, last) else { return DataClass::Unresolved };
-    let properties = component.attributes;
-    match (
-        &owner.module,
-        class_constructor(component.type_, component.shape.as_ref(), properties.allocatable, properties.pointer),
-    ) {
+    let (shape, attributes) = (component.shape.as_ref(), component.attributes);
+    match (&owner.module, class_constructor(component.type_, shape, attributes.allocatable, attributes.pointer)) {
         (Some(module), Some(class)) => class(component_name(module, &owner.name, &component.name)),
         (None, _) if owner.is_incomplete => DataClass::Unresolved,
         _ => DataClass::Untracked,

@@ -29,7 +29,7 @@ pub(super) struct FormulaSites<'g, 'f> {
     formulas: Vec<(LocatedDataDefinition<'f>, &'f DataFormula)>,
     /// The procedures that execute one of the defining statements, such as `allocate (x(n))`, every time they are
     /// called.
-    always_evaluating_procedures: OnceCell<FixedBitSet>,
+    always_evaluating: OnceCell<FixedBitSet>,
 }
 
 impl<'g, 'f> FormulaSites<'g, 'f> {
@@ -40,7 +40,7 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
             _ => None,
         };
         let formulas = definitions.iter().filter_map(formula).collect();
-        FormulaSites { program, definitions, formulas, always_evaluating_procedures: OnceCell::new() }
+        FormulaSites { program, definitions, formulas, always_evaluating: OnceCell::new() }
     }
 
     /// Returns whether the formulas, such as the bounds in `allocate (x(n))`, still hold after a statement changes
@@ -64,14 +64,11 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
     /// also releases the array (case 1 in the module comment).
     fn is_repaired(&self, node: usize, definition: &DataDefinition) -> bool {
         let position = &definition.position;
-        let mut own_definitions =
-            self.definitions.iter().filter(|(owner, _)| *owner == node).map(|&(_, own_definition)| own_definition);
+        let mut own_definitions = self.definitions.iter().filter(|(owner, _)| *owner == node).map(|&(_, own)| own);
         // A module variable is the support for every object, and a procedure repairs only one of them.
         let is_related = |candidate: &DataDefinition| candidate.object == definition.object;
-        let releases: Vec<&DataDefinition> = own_definitions
-            .clone()
-            .filter(|candidate| candidate.change == DataChange::Release && is_related(candidate))
-            .collect();
+        let is_release = |candidate: &&DataDefinition| candidate.change == DataChange::Release && is_related(candidate);
+        let releases: Vec<&DataDefinition> = own_definitions.clone().filter(is_release).collect();
         if !own_definitions.clone().any(|candidate| matches!(candidate.change, DataChange::Formula(_))) {
             return releases.iter().any(|release| !release.position.excludes(position));
         }
@@ -126,12 +123,11 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
     /// such as `allocate (x(n))`.
     fn is_evaluated_after(&self, node: usize, position: &ControlPosition, visited: &mut FxHashSet<usize>) -> bool {
         let program = self.program;
-        let evaluating = self.always_evaluating_procedures.get_or_init(|| {
-            let unconditional_formulas =
+        let evaluating = self.always_evaluating.get_or_init(|| {
+            let unconditional =
                 self.formulas.iter().filter(|((_, definition), _)| definition.position.is_unconditional());
-            program.callers_of(unconditional_formulas.map(|((node, _), _)| *node).collect(), &|call| {
-                call.position.is_unconditional()
-            })
+            let owners = unconditional.map(|((node, _), _)| *node).collect();
+            program.callers_of(owners, &|call| call.position.is_unconditional())
         });
         let always_follows =
             |successor: &ControlPosition| position.index < successor.index && successor.accompanies(position);

@@ -42,11 +42,8 @@ impl<'f> DataProcedures<'f> {
             }
         }
         let roots = graph.untimed_procedures().to_vec();
-        DataProcedures {
-            graph,
-            nodes,
-            untimed: graph.transitive_closure(roots, &|node, next| next.extend(graph.callees(node))),
-        }
+        let untimed = graph.transitive_closure(roots, &|node, next| next.extend(graph.callees(node)));
+        DataProcedures { graph, nodes, untimed }
     }
 
     /// Returns whether a call in `caller` may directly invoke a procedure for which `is_wanted` holds.

@@ -91,13 +91,10 @@ impl<'g, 'f> DataProgram<'g, 'f> {
             for definition in &procedure.data.definitions {
                 let names: Vec<&str> = match &definition.subject {
                     DataSubject::Exact(name) => vec![name],
-                    DataSubject::LastName(name) => graph
-                        .resolve_aliases(name)
-                        .iter()
-                        .filter_map(|meaning| by_last_name.get(meaning))
-                        .flatten()
-                        .copied()
-                        .collect(),
+                    DataSubject::LastName(name) => {
+                        let meanings = graph.resolve_aliases(name);
+                        meanings.iter().filter_map(|meaning| by_last_name.get(meaning)).flatten().copied().collect()
+                    }
                     DataSubject::Components(type_) => by_type.get(type_.as_str()).cloned().unwrap_or_default(),
                 };
                 let (changes_value, changes_bounds) = match &definition.change {
@@ -160,9 +157,8 @@ impl<'g, 'f> DataProgram<'g, 'f> {
         data: &DataHistory<'f>,
         definitions: &[LocatedDataDefinition<'f>],
     ) -> Option<(Vec<Option<SizeSum>>, FactOrigin)> {
-        if data.is_constructed
-            || data.declarations.iter().any(|(_, declaration)| declaration.initial != InitialData::Undefined)
-        {
+        let is_initialised = data.declarations.iter().any(|(_, declared)| declared.initial != InitialData::Undefined);
+        if data.is_constructed || is_initialised {
             return None;
         }
         let (formulas, origin) = self.formulas(definitions)?;
@@ -176,30 +172,23 @@ impl<'g, 'f> DataProgram<'g, 'f> {
                     let (SizeOperand::Variable(support) | SizeOperand::Sibling(support)) = operand else {
                         return false;
                     };
-                    *checked.entry(support).or_insert_with(|| {
-                        let history = self
-                            .data
-                            .get(support.as_str())
-                            .filter(|history| history.is_set_in_project() && support != name);
-                        let harmful = history.map(|history| {
-                            history.value_definitions.iter().find(|&&definition| !sites.hold_after(definition))
-                        });
-                        if let Some(Some((node, definition))) = harmful {
-                            let (procedure, change) = (self.procedures.graph.name(*node), &definition.change);
-                            tracing::debug!(
-                                data = name,
-                                support,
-                                procedure,
-                                ?change,
-                                "no fact: a size may change later"
-                            );
-                        }
-                        matches!(harmful, Some(None))
-                    })
+                    *checked.entry(support).or_insert_with(|| self.is_stable_support(name, support, &sites))
                 });
             sums.push(sum.clone().filter(|_| is_stable));
         }
         Some((sums, origin))
+    }
+
+    /// Returns whether the formulas of `name` still hold after every change of their operand `support`.
+    fn is_stable_support(&self, name: &str, support: &str, sites: &FormulaSites<'_, '_>) -> bool {
+        let history = self.data.get(support).filter(|history| history.is_set_in_project() && support != name);
+        let Some(history) = history else { return false };
+        let harmful = history.value_definitions.iter().find(|&&definition| !sites.hold_after(definition));
+        if let Some((node, definition)) = harmful {
+            let (procedure, change) = (self.procedures.graph.name(*node), &definition.change);
+            tracing::debug!(data = name, support, procedure, ?change, "no fact: a size may change later");
+        }
+        harmful.is_none()
     }
 
     fn bounds_fact(&self, name: &str, data: &DataHistory<'f>) -> Option<DataFact> {
@@ -235,10 +224,8 @@ impl<'g, 'f> DataProgram<'g, 'f> {
         }
         let (minimum, maximum) = (*values.iter().min()?, *values.iter().max()?);
         let is_initial = minimum == maximum && data.value_definitions.is_empty();
-        Some(DataFact {
-            kind: if is_initial { DataFactKind::Initial(minimum) } else { DataFactKind::Range(minimum, maximum) },
-            origin,
-        })
+        let kind = if is_initial { DataFactKind::Initial(minimum) } else { DataFactKind::Range(minimum, maximum) };
+        Some(DataFact { kind, origin })
     }
 
     /// Removes the facts about the bounds of each array that an assignment may reallocate. An assignment keeps the
@@ -276,20 +263,15 @@ fn has_extents(facts: &DataFacts, array: &str, extents: &[Option<SizeSum>]) -> b
         let surplus = facts.extent(array, dimension)?.checked_add_multiple(extent, -1)?;
         Some(expand_sum(facts, &surplus, MAX_RELATIONS)?.as_constant() == Some(0))
     };
-    let mut dimensions = extents.iter().enumerate();
-    !extents.is_empty()
-        && dimensions
-            .all(|(dimension, extent)| extent.as_ref().and_then(|extent| is_extent(dimension, extent)) == Some(true))
+    let is_same = |(dimension, extent): (usize, &Option<SizeSum>)| is_extent(dimension, extent.as_ref()?);
+    !extents.is_empty() && extents.iter().enumerate().all(|entry| is_same(entry) == Some(true))
 }
 
 /// Replaces the extents and sizes in a sum with their known values, recursively up to `depth` levels.
 fn expand_sum(facts: &DataFacts, sum: &SizeSum, depth: usize) -> Option<SizeSum> {
     replace_operands(sum, &mut |operand| {
-        let (SizeOperand::Variable(name) | SizeOperand::Sibling(name)) =
-            (if let SizeOperand::Extent(array, _) = operand { &**array } else { operand })
-        else {
-            return None;
-        };
+        let data = if let SizeOperand::Extent(array, _) = operand { &**array } else { operand };
+        let (SizeOperand::Variable(name) | SizeOperand::Sibling(name)) = data else { return None };
         match (operand, facts.fact(name).map(|fact| &fact.kind)) {
             (SizeOperand::Extent(_, dimension), _) => {
                 expand_sum(facts, &facts.extent(name, *dimension)?, depth.checked_sub(1)?)

@@ -27,7 +27,7 @@ impl StatedFact {
     /// # Errors
     ///
     /// Returns a message if the text is not a linear comparison of integers, or if it names no variable.
-    pub fn parse(text: &str, origin: String) -> Result<StatedFact, String> {
+    pub fn parse(text: &str, location: String) -> Result<StatedFact, String> {
         let options = PrescanOptions { form: FormChoice::Free, ..PrescanOptions::default() };
         let source = format!("fact = {}\n", text.replace(['\n', '\r'], " "));
         let tree = nesting::parse(prescan("fact.f90", source.into_bytes(), &options));
@@ -59,7 +59,7 @@ impl StatedFact {
         if sum.as_constant().is_some() {
             return Err(format!("the fact '{text}' does not depend on any variable"));
         }
-        Ok(StatedFact { text: text.to_owned(), location: origin, sum, relation })
+        Ok(StatedFact { text: text.to_owned(), location, sum, relation })
     }
 }
 

@@ -187,14 +187,9 @@ impl<'t> SumEvaluator<'t> {
                 })
             }));
         }
-        let earliest_statement = stores.iter().copied().fold(context.first_read, Ord::min);
+        let first_read = self.positions.position(stores.iter().copied().fold(context.first_read, Ord::min));
         let stores = stores.iter().map(|store| store.raw()).collect();
-        DataFormula {
-            sums,
-            first_read: self.positions.position(earliest_statement),
-            stores,
-            line: line_of(self.tree, id),
-        }
+        DataFormula { sums, first_read, stores, line: line_of(self.tree, id) }
     }
 
     /// Rewrites a local variable as a size in which the same procedure stores it: `n` becomes `f%n` after `f%n = n`.

@@ -21,9 +21,8 @@ pub(crate) struct LinkedArgument<'a> {
 impl<'a> LinkedArgument<'a> {
     /// Looks up the possible callees for an argument of a call in `caller`.
     pub(crate) fn new(graph: &'a CallGraph, caller: usize, argument: &'a PassedArgument) -> Self {
-        let PassedArgument { callee, position, keyword, argument_count: count } = argument;
-        let targets = graph.targets(caller, *callee);
-        LinkedArgument { targets, position: *position, keyword: keyword.as_deref(), argument_count: *count }
+        let PassedArgument { callee, position, ref keyword, argument_count } = *argument;
+        LinkedArgument { targets: graph.targets(caller, callee), position, keyword: keyword.as_deref(), argument_count }
     }
 
     /// Returns whether a procedure that is not part of the project may change the argument.
@@ -51,11 +50,9 @@ impl DummyEffects {
     pub(super) fn solve(graph: &CallGraph, own_effects: &[&DirectEffects]) -> Self {
         let without_passed =
             |dummy: &DummyEffect| DummyEffect { name: dummy.name.clone(), passed_as: Vec::new(), ..*dummy };
-        let procedures = own_effects.iter().enumerate().map(|(node, procedure_effects)| {
-            (
-                graph.name(node).to_owned(),
-                procedure_effects.dummies.as_ref().map(|dummies| dummies.iter().map(without_passed).collect()),
-            )
+        let procedures = own_effects.iter().enumerate().map(|(node, own)| {
+            let dummies = own.dummies.as_ref().map(|dummies| dummies.iter().map(without_passed).collect());
+            (graph.name(node).to_owned(), dummies)
         });
         let mut effects = DummyEffects { procedures: procedures.collect() };
         // Callees are taken first, so only the procedures of a cycle need more than one visit.

@@ -115,8 +115,8 @@ fn is_declared(variable: &Symbol) -> bool {
 /// Converts a write to an unresolved name into a change of every module variable with that name. Returns `None` for a
 /// write to a component.
 fn unresolved_change(write: &UnresolvedWrite) -> Option<VariableChange> {
-    let argument = if let UnresolvedChange::Passed(argument) = &write.change { Some(argument.clone()) } else { None };
-    (!write.name.starts_with('%')).then(|| VariableChange { variable: write.name.clone(), passed_as: argument })
+    let passed_as = if let UnresolvedChange::Passed(argument) = &write.change { Some(argument.clone()) } else { None };
+    (!write.name.starts_with('%')).then(|| VariableChange { variable: write.name.clone(), passed_as })
 }
 
 /// If a write passes a variable to a procedure, returns that argument, so that the callee's effects can decide whether
@@ -149,11 +149,9 @@ fn dummy_effect(scan: &FileScan<'_>, symbol: SymbolId) -> DummyEffect {
     let mut dummy = DummyEffect {
         name: scan.tree.names.text(variable.name).to_owned(),
         is_optional: variable.is_optional,
-        has_other_type: variable.type_.is_some_and(|variable_type| {
-            !variable_type.is_integer()
-                && variable_type.base != BaseType::Unlimited
-                && variable_type.base != BaseType::Unknown
-        }),
+        has_other_type: variable
+            .type_
+            .is_some_and(|type_| !type_.is_integer() && !matches!(type_.base, BaseType::Unlimited | BaseType::Unknown)),
         is_reshaped: (variable.is_allocatable || variable.is_pointer) && variable.intent != Some(Intent::In),
         ..DummyEffect::default()
     };
@@ -197,11 +195,8 @@ fn module_variables(scan: &FileScan<'_>) -> Vec<ModuleVariable> {
             } else {
                 VariableExposure::Public
             };
-            variables.push(ModuleVariable {
-                name,
-                exposure,
-                is_integer: variable.type_.is_some_and(|variable_type| variable_type.is_integer()),
-            });
+            let is_integer = variable.type_.is_some_and(|type_| type_.is_integer());
+            variables.push(ModuleVariable { name, exposure, is_integer });
         }
     }
     variables

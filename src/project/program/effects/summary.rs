@@ -38,7 +38,7 @@ pub struct ProgramEffects {
     variables: FxHashMap<String, TrackedModuleVariable>,
     components: Vec<ComponentChanges>,
     /// The index in `components` of each procedure.
-    component_by_procedure: Vec<usize>,
+    component_of: Vec<usize>,
     /// The variables that may change at any time.
     untimed_variables: FixedBitSet,
 }
@@ -49,31 +49,26 @@ impl ProgramEffects {
         let own_effects: Vec<&DirectEffects> = files.iter().flat_map(|file| &file.procedures).collect();
         let dummies = DummyEffects::solve(&graph, &own_effects);
         let mut effects =
-            ProgramEffects { graph, dummies, component_by_procedure: vec![0; own_effects.len()], ..Self::default() };
+            ProgramEffects { graph, dummies, component_of: vec![0; own_effects.len()], ..Self::default() };
         let mut by_name: FxHashMap<&str, Vec<&str>> = FxHashMap::default();
         for declared in files.iter().flat_map(|file| &file.variables) {
             let (index, exposure, is_integer) = (effects.variables.len(), declared.exposure, declared.is_integer);
             let variable = effects.variables.entry(declared.name.clone()).or_insert_with_key(|name| {
-                by_name
-                    .entry(&declared.name[name.rfind(':').map_or(0, |position| position + 1)..])
-                    .or_default()
-                    .push(&declared.name);
+                let start = name.rfind(':').map_or(0, |position| position + 1);
+                by_name.entry(&declared.name[start..]).or_default().push(&declared.name);
                 TrackedModuleVariable { index, exposure, is_integer }
             });
             variable.exposure = variable.exposure.max(exposure);
             variable.is_integer &= is_integer;
         }
         for (index, members) in effects.graph.components().iter().enumerate() {
-            members.iter().for_each(|&node| effects.component_by_procedure[node] = index);
+            members.iter().for_each(|&node| effects.component_of[node] = index);
             let mut changes = ComponentChanges::default();
             for &node in members {
                 effects.add_direct_changes(node, own_effects[node], &by_name, &mut changes);
                 // The component itself is not in the list yet.
-                for callee in effects
-                    .graph
-                    .callees(node)
-                    .filter_map(|callee| effects.components.get(effects.component_by_procedure[callee]))
-                {
+                let components = effects.graph.callees(node).map(|callee| effects.component_of[callee]);
+                for callee in components.filter_map(|component| effects.components.get(component)) {
                     changes.variables.union_with(&callee.variables);
                     changes.leaves_project |= callee.leaves_project;
                 }
@@ -81,7 +76,7 @@ impl ProgramEffects {
             effects.components.push(changes);
         }
         for &node in effects.graph.untimed_procedures() {
-            effects.untimed_variables.union_with(&effects.components[effects.component_by_procedure[node]].variables);
+            effects.untimed_variables.union_with(&effects.components[effects.component_of[node]].variables);
         }
         effects
     }
@@ -114,24 +109,22 @@ impl ProgramEffects {
         let mut names = vec![0; self.variables.len()];
         for (name, &TrackedModuleVariable { index, exposure, .. }) in &self.variables {
             names[index] = digest(name);
-            digests.add(
-                FactKey::new(FactKind::Variable, name),
-                &(exposure, self.untimed_variables.contains(index), is_open),
-            );
+            let fact = (exposure, self.untimed_variables.contains(index), is_open);
+            digests.add(FactKey::new(FactKind::Variable, name), &fact);
         }
         let changed = |changes: &ComponentChanges| {
             changes.variables.difference(&self.untimed_variables).map(|index| names[index]).fold(0, u128::wrapping_add)
         };
         let changed: Vec<u128> = self.components.iter().map(changed).collect();
         let describe = |node: usize| {
-            digest(&(changed[self.component_by_procedure[node]], self.leaves_project(node), self.dummies.digest(node)))
+            digest(&(changed[self.component_of[node]], self.leaves_project(node), self.dummies.digest(node)))
         };
         self.graph.add_digests(digests, &describe);
     }
 
     /// Returns whether a procedure or one of its callees may call code outside the project.
     pub(in crate::program) fn leaves_project(&self, procedure: usize) -> bool {
-        self.components[self.component_by_procedure[procedure]].leaves_project
+        self.components[self.component_of[procedure]].leaves_project
     }
 
     /// Returns whether any of `procedures` may change a variable. If `is_open` is set, procedures outside the project
@@ -146,9 +139,7 @@ impl ProgramEffects {
         };
         is_exposed
             || self.untimed_variables.contains(index)
-            || procedures
-                .iter()
-                .any(|&node| self.components[self.component_by_procedure[node]].variables.contains(index))
+            || procedures.iter().any(|&node| self.components[self.component_of[node]].variables.contains(index))
     }
 
     /// Returns whether the variable `module::name` keeps its value during every call of every procedure named
@@ -204,9 +195,8 @@ impl CallChanges<'_> {
     /// Returns whether the call may change one of its arguments, which is given by its index in `site`.
     pub fn may_change_argument(&self, site: &CallSite<'_>, position: usize) -> bool {
         let argument = &site.arguments[position];
-        let count = site.arguments.iter().filter(|argument| !argument.is_object).count();
-        let linked =
-            LinkedArgument { targets: &self.targets, position, keyword: argument.keyword, argument_count: count };
+        let argument_count = site.arguments.iter().filter(|argument| !argument.is_object).count();
+        let linked = LinkedArgument { targets: &self.targets, position, keyword: argument.keyword, argument_count };
         self.may_leave_project || argument.is_object || self.effects.dummies.may_change(linked, false)
     }
 }

@@ -82,9 +82,9 @@ impl DeclaredAliases {
                     }
                 }
                 StatementKind::TypeBoundProcedure { bindings, .. } => {
-                    bindings
-                        .iter()
-                        .for_each(|binding| add(Some(binding.name.name), binding.target.unwrap_or(binding.name).name));
+                    for binding in bindings {
+                        add(Some(binding.name.name), binding.target.unwrap_or(binding.name).name);
+                    }
                 }
                 StatementKind::Generic { spec, targets, .. } => {
                     targets.iter().for_each(|target| add(name_of(spec), target.name))

@@ -37,17 +37,8 @@ impl<'t> ScannedText<'t> {
         let hidden = HiddenAccesses::new(tree, inactive.as_ref(), aliases.implicitly_called, &mut callees);
         let is_hidden = |name: &str| inactive.as_ref().is_some_and(|inactive| inactive.names.get(name).is_some());
         let FileWrites { writes, mentions, .. } = FileWrites::new(tree, Some(calls), &mut callees, &is_hidden);
-        let (aliases, own_aliases) = (aliases.pairs, aliases.self_aliased);
-        ScannedText {
-            tree,
-            resolved,
-            callees: callees.names,
-            writes,
-            mentions,
-            hidden,
-            aliases,
-            self_aliased: own_aliases,
-        }
+        let (aliases, self_aliased) = (aliases.pairs, aliases.self_aliased);
+        ScannedText { tree, resolved, callees: callees.names, writes, mentions, hidden, aliases, self_aliased }
     }
 
     pub(crate) fn callee(&self, id: CalleeId) -> &CalleeName {
@@ -113,7 +104,7 @@ impl<'t> FileScan<'t> {
     /// declaration statement.
     pub(crate) fn is_protected(&self, module: Name, declaration: StatementId, variable: Name) -> bool {
         let kind = &self.tree.statements[declaration].kind;
-        matches!(kind, StatementKind::TypeDeclaration(type_declaration) if type_declaration.attributes.contains(&Attribute::Protected))
+        matches!(kind, StatementKind::TypeDeclaration(declared) if declared.attributes.contains(&Attribute::Protected))
             || self.is_private(module, variable)
     }
 

@@ -62,8 +62,8 @@ pub(crate) struct HiddenAccesses {
 }
 
 impl HiddenAccesses {
-    /// Scans the inactive text of a file and the unparsed statements of its tree. `callee_names` lists further procedures
-    /// that are called at an unknown time.
+    /// Scans the inactive text of a file and the unparsed statements of its tree. `callee_names` lists further
+    /// procedures that are called at an unknown time.
     pub(super) fn new(
         tree: &Tree,
         inactive: Option<&Tree>,
@@ -73,9 +73,8 @@ impl HiddenAccesses {
         let mut hidden = HiddenAccesses::default();
         if let Some(inactive) = inactive {
             let FileWrites { writes, mentions, .. } = FileWrites::new(inactive, None, table, &|_| true);
-            hidden.writes.extend(
-                writes.iter().filter_map(|write| UnresolvedWrite::new(inactive, &write.reference, &write.kind)),
-            );
+            let unresolved = writes.iter().map(|write| UnresolvedWrite::new(inactive, &write.reference, &write.kind));
+            hidden.writes.extend(unresolved.flatten());
             hidden.callees.extend(mentions.iter().map(|mention| mention.callee));
             hidden.add_unparsed(inactive, &mut callee_names);
         }

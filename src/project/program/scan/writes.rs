@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use camfort_semantics::names::{BaseType, PartClass, ProcedureInterface, Resolved, Symbol, SymbolKind};
+use camfort_semantics::names::{BaseType, PartClass, Resolved, Symbol, SymbolKind};
 use camfort_syntax::visit::{Access, walk_expressions, walk_references};
 use camfort_syntax::{
     Expression, ExpressionKind, Identifier, InputOutput, Intent, Name, NamedGroup, Reference, StatementId,
@@ -178,10 +178,8 @@ impl<'s, 't> FileWrites<'s, 't> {
     /// Records a reference if it may refer to a procedure, and the arguments that the procedure may change.
     fn record_call(&mut self, id: StatementId, reference: &'t Reference, is_call: bool) {
         let Some(last) = reference.parts.last() else { return };
-        let symbol = self
-            .resolved()
-            .filter(|_| reference.parts.len() == 1)
-            .and_then(|resolved| Some(resolved.symbol(resolved.symbol_at(id, last.name.name)?)));
+        let resolved = self.resolved().filter(|_| reference.parts.len() == 1);
+        let symbol = resolved.and_then(|resolved| Some(resolved.symbol(resolved.symbol_at(id, last.name.name)?)));
         let name = self.tree.names.text(last.name.name);
         if !is_call && last.lists.is_empty() {
             if reference.parts.len() == 1 && symbol.is_none_or(may_be_procedure) {
@@ -212,33 +210,27 @@ impl<'s, 't> FileWrites<'s, 't> {
         if symbol.is_some_and(|symbol| matches!(symbol.kind, SymbolKind::DerivedType)) {
             return;
         }
-        let interface: Option<&ProcedureInterface> =
-            symbol.and_then(|symbol| symbol.kind.interface()).map(|interface| &**interface);
+        let interface = symbol.and_then(|symbol| symbol.kind.interface());
         // Only an explicit interface can have ALLOCATABLE or POINTER dummy arguments (Fortran 2023, 15.4.2.2).
         let is_implicit = symbol.is_some_and(|symbol| {
             let is_external = !matches!(symbol.kind, SymbolKind::Generic { .. } | SymbolKind::Unknown);
             is_external && form == CalleeForm::Direct && !symbol.use_associated && !symbol.is_doubtful
         });
-        let count = call.arguments().count();
+        let argument_count = call.arguments().count();
         for (position, argument) in call.arguments().enumerate() {
             let Some(actual) = argument.expression().map(strip_by_reference) else { continue };
             let dummy = interface.and_then(|interface| interface.dummy_for(argument, position, names));
-            let properties = dummy.map(|dummy| dummy.attributes);
-            let is_input = properties.is_some_and(|properties| {
-                properties.value || properties.intent == Some(Intent::In) && !properties.pointer
+            let attributes = dummy.map(|dummy| dummy.attributes);
+            let is_input = attributes.is_some_and(|attributes| {
+                attributes.value || attributes.intent == Some(Intent::In) && !attributes.pointer
             });
             if is_input || !matches!(actual.kind, ExpressionKind::Reference(_)) {
                 continue;
             }
-            let passed_argument = PassedArgument {
-                callee,
-                position,
-                argument_count: count,
-                keyword: argument.keyword.map(|keyword| names.text(keyword.name).to_owned()),
-            };
-            let may_reshape =
-                properties.map_or(!is_implicit, |properties| properties.allocatable || properties.pointer);
-            self.record_expression_write(id, actual, WriteKind::Passed(passed_argument, may_reshape));
+            let keyword = argument.keyword.map(|keyword| names.text(keyword.name).to_owned());
+            let passed = PassedArgument { callee, position, keyword, argument_count };
+            let may_reshape = attributes.map_or(!is_implicit, |dummy| dummy.allocatable || dummy.pointer);
+            self.record_expression_write(id, actual, WriteKind::Passed(passed, may_reshape));
         }
     }
 
@@ -248,11 +240,8 @@ impl<'s, 't> FileWrites<'s, 't> {
         let row = if is_call { intrinsics::subroutine(name) } else { None }.or_else(|| intrinsics::procedure(name));
         for (position, argument) in reference.arguments().enumerate() {
             let dummy = row.and_then(|row| {
-                row.arguments.get(argument.dummy_index(
-                    position,
-                    row.arguments.iter().map(|dummy| dummy.name),
-                    names,
-                )?)
+                let dummy_names = row.arguments.iter().map(|dummy| dummy.name);
+                row.arguments.get(argument.dummy_index(position, dummy_names, names)?)
             });
             let kind = match name {
                 "loc" | "c_loc" => WriteKind::Aliased,
@@ -276,14 +265,12 @@ impl<'s, 't> FileWrites<'s, 't> {
                 && !matches!(unit.kind, UnitKind::Module | UnitKind::Submodule)
         });
         let (Some(unit), Some(name)) = (unit, group.name.filter(|name| !is_hidden(tree.names.text(name.name)))) else {
-            return group
-                .entities
-                .iter()
-                .for_each(|member| self.record_name_write(id, member.name, WriteKind::Aliased));
+            group.entities.iter().for_each(|member| self.record_name_write(id, member.name, WriteKind::Aliased));
+            return;
         };
         for read in (id.raw()..=unit.last.raw()).map(StatementId::from_raw) {
-            if matches!(tree.statements[read].kind.executed_statement(), StatementKind::InputOutput(io) if reads_namelist(io, name.name))
-            {
+            let kind = tree.statements[read].kind.executed_statement();
+            if matches!(kind, StatementKind::InputOutput(io) if reads_namelist(io, name.name)) {
                 group.entities.iter().for_each(|member| self.record_name_write(read, member.name, WriteKind::Defined));
             }
         }

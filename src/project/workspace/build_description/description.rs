@@ -61,11 +61,8 @@ impl BuildDescription {
         }
         if missing > 0 {
             let entries = if missing == 1 { "entry for a missing file" } else { "entries for missing files" };
-            self.warnings.push(format!(
-                "'{}': skipped {} {entries}",
-                path.display(),
-                with_thousands_separators(missing)
-            ));
+            let count = with_thousands_separators(missing);
+            self.warnings.push(format!("'{}': skipped {count} {entries}", path.display()));
         }
         self.databases.push(path.to_path_buf());
         Ok(())
@@ -129,9 +126,8 @@ impl BuildDescription {
         }
         let compilations = self.compilations.get(&paths::canonical(file))?;
         let output_directories = |options: &CompilerOptions| {
-            [options.output.as_deref().and_then(target_directory), options.module_directory.clone()]
-                .into_iter()
-                .flatten()
+            let objects = options.output.as_deref().and_then(target_directory);
+            objects.into_iter().chain(options.module_directory.clone())
         };
         let first = compilations.first()?;
         Some(BuildTarget {

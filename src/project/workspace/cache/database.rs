@@ -93,7 +93,7 @@ pub(super) struct Database {
 
 impl Database {
     /// Opens the database in a directory, and creates both if necessary.
-    pub(super) fn open(directory: &Path, limit: i64) -> Result<Database, DatabaseError> {
+    pub(super) fn open(directory: &Path, max_bytes: i64) -> Result<Database, DatabaseError> {
         let path = directory.join(FILE_NAME);
         match fs::symlink_metadata(&path) {
             Ok(metadata) if metadata.is_file() => {}
@@ -107,7 +107,7 @@ impl Database {
         connection.busy_timeout(LOCK_TIMEOUT)?;
         connection.execute_batch(SETTINGS)?;
         connection.execute_batch(SCHEMA)?;
-        Ok(Database { connection, max_bytes: limit })
+        Ok(Database { connection, max_bytes })
     }
 
     /// Removes the database from a directory. Returns the number of bytes removed.

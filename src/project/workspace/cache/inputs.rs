@@ -92,12 +92,9 @@ impl InputLog {
     pub fn is_current(&self, record: &InputRecord) -> bool {
         let (files, roots) = (self.files.clone(), self.roots.clone());
         let headers = self.headers.with_directories(self.headers.directories());
-        let current_log = InputLog::new(&SourceOptions { files, roots, headers, ..SourceOptions::default() });
-        record.files.iter().all(|(path, state)| current_log.state(path) == *state)
-            && record
-                .headers
-                .iter()
-                .all(|(name, candidates)| current_log.headers.digest_of_candidates(name) == *candidates)
+        let log = InputLog::new(&SourceOptions { files, roots, headers, ..SourceOptions::default() });
+        record.files.iter().all(|(path, state)| log.state(path) == *state)
+            && record.headers.iter().all(|(name, candidates)| log.headers.digest_of_candidates(name) == *candidates)
     }
 
     /// Returns a hash of the files that a computation depends on, in any order. They become inputs of this run.

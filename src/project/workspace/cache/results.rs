@@ -105,8 +105,8 @@ impl ResultCache {
         self.get_or_probe(view, &|()| None, &|| (compute(), Vec::new()))
     }
 
-    /// Like [`ResultCache::get_or_compute`], for a computation with probes. `answer_probe` returns the hash of the present
-    /// answer to a probe. It is called only if the other dependencies and the earlier probes are unchanged.
+    /// Like [`ResultCache::get_or_compute`], for a computation with probes. `answer_probe` returns the hash of the
+    /// present answer to a probe. It is called only if the other dependencies and the earlier probes are unchanged.
     pub fn get_or_probe<T: Serialize + DeserializeOwned, P: Serialize + DeserializeOwned>(
         &self,
         view: &FileView<'_>,
@@ -215,13 +215,10 @@ impl ResultCache {
     ) -> Option<(usize, u128)> {
         versions.truncate(MAX_VERSIONS - 1);
         let slot = (0..MAX_VERSIONS).find(|&slot| versions.iter().all(|version| version.slot != slot))?;
-        let (text, state) = (request.text_digest, self.state_digest(dependencies));
+        let (text_digest, state_digest) = (request.text_digest, self.state_digest(dependencies));
         let answers = serialised_digest(&probes).filter(|_| probes.iter().all(|(_, answer)| answer.is_some()))?;
-        let stamp = digest(&(text, state, answers));
-        versions.insert(
-            0,
-            Version { text_digest: text, dependencies: dependencies.clone(), state_digest: state, probes, slot, stamp },
-        );
+        let (stamp, dependencies) = (digest(&(text_digest, state_digest, answers)), dependencies.clone());
+        versions.insert(0, Version { text_digest, dependencies, state_digest, probes, slot, stamp });
         self.put(request.key, &versions);
         Some((slot, stamp))
     }

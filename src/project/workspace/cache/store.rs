@@ -38,8 +38,8 @@ pub struct Cache {
 impl Cache {
     /// Returns the directory of the store, or `None` if the user has no cache directory.
     pub fn directory() -> Option<PathBuf> {
-        let configured_directory = std::env::var_os(DIRECTORY_VARIABLE).filter(|directory| !directory.is_empty());
-        configured_directory
+        let configured = std::env::var_os(DIRECTORY_VARIABLE).filter(|directory| !directory.is_empty());
+        configured
             .map(PathBuf::from)
             .or_else(|| Some(etcetera::choose_base_strategy().ok()?.cache_dir().join("camfort-rs")))
     }

@@ -10,7 +10,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::digests::name_key;
 use super::{ExternalFile, IndexView, Layer, LookupResult, ModuleEntry, ModuleIndex, ModuleSymbol, UseTarget};
 use crate::names::constant::Environment;
-use crate::names::declared::{DeclaredDerivedType, DeclaredKind, DeclaredUse, ModuleSummary};
+use crate::names::declared::{DeclaredKind, DeclaredUse, ModuleSummary};
 use crate::names::entity::{EntityProperties, Resolver, resolve_derived_type, resolve_properties};
 use crate::names::namesakes::{BuildTargets, ModuleNames};
 use crate::names::symbol::{BaseType, Bounds, DerivedTypeTable, SymbolKind, SymbolType, TypeId};
@@ -31,13 +31,13 @@ impl ModuleIndex {
     /// Returns this index as the file `user` sees it. The file's own modules form a second layer and hide other modules
     /// of the same name.
     pub(in crate::names) fn for_file(&self, user: &Path, summaries: Vec<ModuleSummary>) -> Self {
-        let user = user.to_path_buf();
+        let using_file = user.to_path_buf();
         if summaries.is_empty() {
-            return ModuleIndex { using_file: user, ..self.clone() };
+            return ModuleIndex { using_file, ..self.clone() };
         }
         let base = Arc::clone(&self.top_layer);
         let layer = build(Some(&base), summaries, None);
-        ModuleIndex { base_layer: Some(base), top_layer: Arc::new(layer), using_file: user }
+        ModuleIndex { base_layer: Some(base), top_layer: Arc::new(layer), using_file }
     }
 }
 
@@ -60,8 +60,8 @@ fn build(base: Option<&Layer>, mut summaries: Vec<ModuleSummary>, targets: Optio
         let name = summaries[members[0]].name.clone();
         let entry =
             unresolved_entry(&mut layer, &mut ModuleSummary { name, is_incomplete: true, ..ModuleSummary::default() });
-        let tied = members.into_iter().map(|member| layer.first_module + member as u32).collect();
-        layer.modules.push(ModuleEntry { tied_modules: tied, ..entry });
+        let tied_modules = members.into_iter().map(|member| layer.first_module + member as u32).collect();
+        layer.modules.push(ModuleEntry { tied_modules, ..entry });
     }
     for (position, summary) in summaries.iter().enumerate() {
         link_uses(base, &mut layer, position, summary);
@@ -172,15 +172,15 @@ fn exports_same_data(module: &ModuleEntry, symbol: &ModuleSymbol) -> bool {
 
 /// Creates the unresolved entry of a module. Types have their ids, but symbols have no properties yet.
 fn unresolved_entry(layer: &mut Layer, summary: &mut ModuleSummary) -> ModuleEntry {
-    let types_from = layer.first_type + layer.types.len() as u32;
+    let first_type = layer.first_type + layer.types.len() as u32;
     layer.types.extend(summary.types.iter().map(|_| DerivedTypeTable::default()));
     let symbols = summary.symbols.iter().map(|declared| {
-        let mut facts = EntityProperties::unknown();
+        let mut properties = EntityProperties::unknown();
         if let DeclaredKind::DerivedType(index) = declared.kind {
-            facts.kind = SymbolKind::DerivedType;
-            facts.type_ = Some(SymbolType::plain(BaseType::Derived(TypeId::from_raw(types_from + index))));
+            properties.kind = SymbolKind::DerivedType;
+            properties.type_ = Some(SymbolType::plain(BaseType::Derived(TypeId::from_raw(first_type + index))));
         }
-        ModuleSymbol { name: declared.name.clone(), properties: facts, attributes: declared.attributes }
+        ModuleSymbol { name: declared.name.clone(), properties, attributes: declared.attributes }
     });
     let symbols: Vec<ModuleSymbol> = symbols.collect();
     let by_name = symbols.iter().zip(0..).map(|(symbol, index)| (symbol.name.clone(), index)).collect();
@@ -198,7 +198,7 @@ fn unresolved_entry(layer: &mut Layer, summary: &mut ModuleSummary) -> ModuleEnt
         is_incomplete: summary.is_incomplete,
         cycle: None,
         cycle_members: Vec::new(),
-        first_type: types_from,
+        first_type,
     }
 }
 
@@ -249,16 +249,9 @@ fn record_cycle(layer: &mut Layer, members: &[usize]) {
             }
         }
     }
-    let Some(mut current) = closing else { return };
+    let Some(closing) = closing else { return };
     let mut cycle = vec![first];
-    while current != first {
-        cycle.push(current);
-        match came_from.get(&current) {
-            Some(&before) => current = before,
-            None => break,
-        }
-    }
-    cycle.push(first);
+    cycle.extend(std::iter::successors(Some(closing), |member| came_from.get(member).copied()));
     cycle.reverse();
     let text: Vec<&str> = cycle.iter().map(|&member| layer.modules[member].name.as_str()).collect();
     let text = text.join(" -> ");
@@ -270,6 +263,7 @@ fn record_cycle(layer: &mut Layer, members: &[usize]) {
 
 /// Resolves the symbols and types of a module. The modules that it uses must already be resolved.
 fn resolve_module(base: Option<&Layer>, layer: &mut Layer, position: usize, summary: &ModuleSummary) {
+    let module = layer.first_module + position as u32;
     for &index in &summary.mention_order {
         let Some(declared) = summary.symbols.get(index as usize) else { continue };
         let current = layer.modules[position].symbols.get(index as usize).map(|symbol| &symbol.properties.kind);
@@ -277,36 +271,18 @@ fn resolve_module(base: Option<&Layer>, layer: &mut Layer, position: usize, summ
         if matches!(current, Some(SymbolKind::Generic { .. })) {
             continue;
         }
-        let view = ModuleView {
-            tables: IndexView { base_layer: base, top_layer: layer },
-            module: layer.first_module + position as u32,
-        };
-        let facts = resolve_properties(declared, &view);
+        let view = ModuleView { tables: IndexView { base_layer: base, top_layer: layer }, module };
+        let properties = resolve_properties(declared, &view);
         if let Some(symbol) = layer.modules[position].symbols.get_mut(index as usize) {
-            symbol.properties = facts;
+            symbol.properties = properties;
         }
     }
     let first_type = (layer.modules[position].first_type - layer.first_type) as usize;
     for (offset, declared) in summary.types.iter().enumerate() {
-        let table = resolve_type_in(base, layer, position, declared);
+        let view = ModuleView { tables: IndexView { base_layer: base, top_layer: layer }, module };
+        let table = resolve_derived_type(declared, Some(&layer.modules[position].name), &view);
         layer.types[first_type + offset] = table;
     }
-}
-
-fn resolve_type_in(
-    base: Option<&Layer>,
-    layer: &Layer,
-    position: usize,
-    declared: &DeclaredDerivedType<String>,
-) -> DerivedTypeTable {
-    resolve_derived_type(
-        declared,
-        layer.modules.get(position).map(|module| module.name.as_str()),
-        &ModuleView {
-            tables: IndexView { base_layer: base, top_layer: layer },
-            module: layer.first_module + position as u32,
-        },
-    )
 }
 
 /// The environment for resolving declarations inside a module.
@@ -317,11 +293,8 @@ struct ModuleView<'a> {
 
 impl ModuleView<'_> {
     fn symbol<'n>(&'n self, name: &'n str) -> Option<&'n ModuleSymbol> {
-        if let LookupResult::Symbol(_, symbol) = self.tables.find(self.module, name, true) {
-            Some(symbol)
-        } else {
-            None
-        }
+        let LookupResult::Symbol(_, symbol) = self.tables.find(self.module, name, true) else { return None };
+        Some(symbol)
     }
 }
 
@@ -351,8 +324,7 @@ impl Environment<String> for ModuleView<'_> {
     }
 
     fn is_declared(&self, name: &String) -> bool {
-        matches!(self.tables.find(self.module, name, true), LookupResult::Symbol(_, symbol)
-            if !matches!(symbol.properties.kind, SymbolKind::Intrinsic))
+        self.symbol(name).is_some_and(|symbol| !matches!(symbol.properties.kind, SymbolKind::Intrinsic))
     }
 }
 

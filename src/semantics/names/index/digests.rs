@@ -32,9 +32,8 @@ impl ModuleIndex {
     pub fn add_digests(&self, digests: &mut FactDigests) {
         self.top_layer.modules.iter().for_each(|module| self.add_module(module, digests));
         for (id, table) in self.top_layer.types.iter().enumerate() {
-            let DerivedTypeTable { name, parent, is_incomplete: is_open, components, module, bindings, by_name: _ } =
-                table;
-            digests.add(name_key(name), &(id, parent, is_open, components, module, bindings));
+            let DerivedTypeTable { name, parent, is_incomplete, components, module, bindings, by_name: _ } = table;
+            digests.add(name_key(name), &(id, parent, is_incomplete, components, module, bindings));
         }
         for (name, function) in &self.top_layer.external_functions {
             digests.add(name_key(name), &function.file);
@@ -67,20 +66,16 @@ impl ModuleIndex {
                 unrestricted.push((&declared.module, target(*use_target)));
             }
         }
-        digests.add(
-            uses_key(module),
-            &(&own_identity, Vec::from_iter(module.uses.iter().map(|(_, use_target)| target(*use_target)))),
-        );
+        let targets = Vec::from_iter(module.uses.iter().map(|(_, use_target)| target(*use_target)));
+        digests.add(uses_key(module), &(&own_identity, targets));
         let cycle = (&module.cycle, module.cycle_members.iter().map(|&id| identity(id)).collect::<Vec<_>>());
         let (host, is_private) = (module.host.map(identity), module.access.default_private);
         digests.add(module.key, &(&own_identity, host, unrestricted, is_private, module.is_incomplete, cycle));
-        module
-            .access
-            .is_private_by_name
-            .iter()
-            .for_each(|(name, is_private)| digests.add(name_key(name), &(&own_identity, is_private)));
-        for ModuleSymbol { name, properties: facts, attributes: properties } in &module.symbols {
-            digests.add(name_key(name), &(&own_identity, facts, properties));
+        for (name, is_private) in &module.access.is_private_by_name {
+            digests.add(name_key(name), &(&own_identity, is_private));
+        }
+        for ModuleSymbol { name, properties, attributes } in &module.symbols {
+            digests.add(name_key(name), &(&own_identity, properties, attributes));
         }
     }
 }

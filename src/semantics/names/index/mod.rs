@@ -129,10 +129,7 @@ impl LookupResult<'_> {
     /// Returns the value of the name if it is an integer named constant whose value is known.
     pub(super) fn constant(self) -> Option<i64> {
         match self {
-            LookupResult::Symbol(
-                _,
-                ModuleSymbol { properties: EntityProperties { kind: SymbolKind::Parameter(value), .. }, .. },
-            ) => *value,
+            LookupResult::Symbol(_, symbol) if let SymbolKind::Parameter(value) = symbol.properties.kind => value,
             LookupResult::External(value) => value,
             LookupResult::Symbol(..) | LookupResult::Doubtful | LookupResult::Absent => None,
         }
@@ -237,7 +234,7 @@ impl<'a> IndexView<'a> {
                 NameSource::Module { id, own_symbol: Some(symbol), .. } => {
                     return ControlFlow::Break(LookupResult::Symbol(id, symbol));
                 }
-                NameSource::Module { own_symbol: None, is_incomplete: is_open, .. } => doubtful |= is_open,
+                NameSource::Module { own_symbol: None, is_incomplete, .. } => doubtful |= is_incomplete,
                 NameSource::External(library, ..) if library.may_declare_anything() => doubtful = true,
                 NameSource::External(library, remote, _) if library.may_declare(remote) => external = Some(remote),
                 NameSource::External(..) => {}
@@ -326,17 +323,15 @@ impl ModuleIndex {
         self.view().module(id).map(|entry| entry.name.as_str())
     }
 
-    /// Returns the cycle of USE statements as text (`a -> b -> a`), if it contains the module `used_module` and `user` is its
+    /// Returns the cycle of USE statements as text (`a -> b -> a`), if it contains `used_module` and `user` is its
     /// alphabetically first module. The cycle may pass through modules of other files.
     pub(super) fn use_cycle(&self, user: &str, used_module: &str) -> Option<&str> {
         [user, used_module].map(name_key).into_iter().for_each(FactKey::record);
         [Some(&self.top_layer), self.base_layer.as_ref()].into_iter().flatten().find_map(|layer| {
             let id_of = |name: &str| layer.names.find(name, &self.using_file);
             let entry = layer.modules.get((id_of(user)? - layer.first_module) as usize)?;
-            entry
-                .cycle
-                .as_deref()
-                .filter(|_| id_of(used_module).is_some_and(|used_id| entry.cycle_members.contains(&used_id)))
+            let cycle = entry.cycle.as_deref()?;
+            entry.cycle_members.contains(&id_of(used_module)?).then_some(cycle)
         })
     }
 
@@ -356,7 +351,6 @@ impl ModuleIndex {
         };
         uses_key(entry).record();
         let ids = entry.uses.iter().filter_map(|(_, target)| target.module());
-        let names = ids.filter_map(|id| tables.module(id)).map(|entry| entry.name.as_str());
-        names.collect()
+        ids.filter_map(|id| tables.module(id)).map(|entry| entry.name.as_str()).collect()
     }
 }

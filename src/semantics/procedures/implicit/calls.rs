@@ -13,8 +13,7 @@ use camfort_syntax::{Expression, ExpressionKind, Intent, Reference, StatementId,
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{LocatedEffects, is_definable};
-use crate::flow::ImplicitEffect;
-use crate::flow::may_jump;
+use crate::flow::{ImplicitEffect, may_jump};
 use crate::names::{
     BaseType, ExpressionContext, OperatorName, Resolved, ScopeId, ScopeKind, SpecificProcedure, Specifics, SymbolKind,
     SymbolType, TypeId,
@@ -26,13 +25,8 @@ pub(super) fn effects(file: &FileProcedures<'_>) -> LocatedEffects {
     let (tree, resolved) = (file.tree, file.resolved);
     let has_cray_pointers =
         tree.statements.iter().any(|statement| matches!(statement.kind, StatementKind::CrayPointer(_)));
-    let mut finder = CallFinder {
-        tree,
-        resolved,
-        has_cray_pointers,
-        generics: FxHashMap::default(),
-        contained: FxHashMap::default(),
-    };
+    let (generics, contained) = (FxHashMap::default(), FxHashMap::default());
+    let mut finder = CallFinder { tree, resolved, has_cray_pointers, generics, contained };
     let mut calls = finder.scope_finalisations();
     calls.extend(tree.statements.indices().filter(|&id| finder.has_call(id)));
     calls.into_iter().map(|id| (id, ImplicitEffect::Call)).collect()
@@ -92,10 +86,10 @@ impl<'t> CallFinder<'t> {
     /// Returns whether the operations, the assignment or the variables of a statement cause an implicit call.
     fn has_call(&mut self, id: StatementId) -> bool {
         let (tree, resolved) = (self.tree, self.resolved);
-        let (types, kind) = (ExpressionContext { tree, resolved, statement: id }, &tree.statements[id].kind);
+        let (context, kind) = (ExpressionContext { tree, resolved, statement: id }, &tree.statements[id].kind);
         let mut has_call = matches!(kind.executed_statement(), StatementKind::Assignment { target, value }
-            if self.assignment_has_call(types, target, value));
-        walk_expressions(&tree.names, kind, &mut |expression| has_call |= self.operation_has_call(types, expression));
+            if self.assignment_has_call(context, target, value));
+        walk_expressions(&tree.names, kind, &mut |expression| has_call |= self.operation_has_call(context, expression));
         walk_references(&tree.names, kind, &mut |reference, access| {
             has_call |= self.access_has_call(id, reference, access)
         });
@@ -103,35 +97,35 @@ impl<'t> CallFinder<'t> {
     }
 
     /// Returns whether an assignment is defined, assigns a component by a defined assignment, or finalises its target.
-    fn assignment_has_call(&mut self, types: ExpressionContext<'_>, target: &Reference, value: &Expression) -> bool {
-        let type_ = self.resolved.type_of(self.tree, types.statement, target);
+    fn assignment_has_call(&mut self, context: ExpressionContext<'_>, target: &Reference, value: &Expression) -> bool {
+        let type_ = self.resolved.type_of(self.tree, context.statement, target);
         let mut operands = self.contained_types(type_).as_ref().clone();
-        if operands.is_empty() && !types.is_defined_assignment(target, value) {
+        if operands.is_empty() && !context.is_defined_assignment(target, value) {
             return false;
         }
-        operands.extend(self.operand_types(types.statement, value));
-        self.has_impure_finaliser(type_) || self.has_impure_overload(types.statement, "=", &operands)
+        operands.extend(self.operand_types(context.statement, value));
+        self.has_impure_finaliser(type_) || self.has_impure_overload(context.statement, "=", &operands)
     }
 
     /// Returns whether an expression applies a defined operation to its direct operands.
-    fn operation_has_call(&mut self, types: ExpressionContext<'_>, expression: &Expression) -> bool {
+    fn operation_has_call(&mut self, context: ExpressionContext<'_>, expression: &Expression) -> bool {
         let operators: Vec<OperatorName> = if let ExpressionKind::Unary(operator, operand) = &expression.kind
-            && types.is_defined_unary(*operator, operand)
+            && context.is_defined_unary(*operator, operand)
         {
             vec![OperatorName::unary(*operator)]
         } else if let ExpressionKind::Binary(operations) = &expression.kind
-            && types.has_defined_operation(operations)
+            && context.has_defined_operation(operations)
         {
             operations.rest.iter().map(|(operator, _)| OperatorName::binary(*operator)).collect()
         } else {
             return false;
         };
-        let (names, operands) = (&self.tree.names, self.operand_types(types.statement, expression));
+        let (names, operands) = (&self.tree.names, self.operand_types(context.statement, expression));
         let mut spellings = operators.into_iter().flat_map(|operator| operator.spellings(names));
         // A missing module may define the operator.
         spellings.any(|name| {
-            !self.generic_specifics(types.statement, &name).is_complete
-                || self.has_impure_overload(types.statement, &name, &operands)
+            !self.generic_specifics(context.statement, &name).is_complete
+                || self.has_impure_overload(context.statement, &name, &operands)
         })
     }
 

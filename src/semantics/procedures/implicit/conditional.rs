@@ -16,7 +16,7 @@ pub(super) fn effects(file: &FileProcedures<'_>) -> LocatedEffects {
     let tree = file.tree;
     let is_conditional = |comment: &&Comment| is_conditional_line(tree.source.texts.bytes(comment.span));
     let lines: Vec<&Comment> = tree.source.comments.iter().filter(is_conditional).collect();
-    let (mut placed_effects, mut previous) = (Vec::new(), StatementId::default());
+    let (mut effects, mut previous) = (Vec::new(), StatementId::default());
     for group in lines.chunk_by(|line, next| line.statements_before == next.statements_before) {
         let next = StatementId::from_raw(group[0].statements_before);
         if next.index() == 0 || next.index() >= tree.statements.len() {
@@ -34,10 +34,10 @@ pub(super) fn effects(file: &FileProcedures<'_>) -> LocatedEffects {
         } else if fragment.statements.iter().any(ends_branch) && tree.unit_of[previous] == tree.unit_of[next] {
             lines.effects.extend(file.named_changes(previous..next));
         }
-        placed_effects.extend(lines.effects.into_iter().map(|effect| (file.next_reached_statement(next), effect)));
+        effects.extend(lines.effects.into_iter().map(|effect| (file.next_reached_statement(next), effect)));
         previous = next;
     }
-    placed_effects
+    effects
 }
 
 /// Parses conditional lines. The result starts with an additional CONTINUE, so that the lines are executable code.

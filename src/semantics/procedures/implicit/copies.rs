@@ -19,7 +19,7 @@ const MAX_DEPTH: usize = 32;
 /// Returns the effects at the start and at the end of each construct of a file.
 pub(super) fn effects(file: &FileProcedures<'_>) -> LocatedEffects {
     let directives = Directives::parse(file.tree);
-    let mut placed_effects = Vec::new();
+    let mut effects = Vec::new();
     for region in &directives.regions {
         let mut enclosing = std::iter::successors(region.parent, |&outer| directives.regions[outer].parent);
         if region.statements.is_empty() || limits::reached!(MAX_DEPTH, enclosing.nth(MAX_DEPTH).is_some()) {
@@ -33,7 +33,7 @@ pub(super) fn effects(file: &FileProcedures<'_>) -> LocatedEffects {
                 let Some(symbol) = file.resolved.symbol_at(start, name.name) else { continue };
                 clause_names.insert(canonical_symbol(file.resolved, symbol), clause.name);
                 if matches!(clause.name, "private" | "lastprivate" | "reduction" | "in_reduction") {
-                    placed_effects.extend(file.change(symbol, false).map(|change| (start, change)));
+                    effects.extend(file.change(symbol, false).map(|change| (start, change)));
                 }
             }
         }
@@ -49,14 +49,14 @@ pub(super) fn effects(file: &FileProcedures<'_>) -> LocatedEffects {
                 None => copies_all || counters.contains(&symbol),
             };
             if is_copy {
-                placed_effects.push((end, change));
+                effects.push((end, change));
             } else if is_offloaded(directive) {
                 // The data directives decide whether the host sees the values on the device.
-                placed_effects.push((end, ImplicitEffect::Value(symbol)));
+                effects.push((end, ImplicitEffect::Value(symbol)));
             }
         }
     }
-    placed_effects
+    effects
 }
 
 /// Returns whether a construct may run on a device, which has its own copies of variables.

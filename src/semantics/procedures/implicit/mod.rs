@@ -35,10 +35,10 @@ impl FileProcedures<'_> {
         let all_effects = self.implicit_effects.get_or_init(|| {
             let causes: [fn(&FileProcedures<'_>) -> LocatedEffects; 4] =
                 [calls::effects, copies::effects, conditional::effects, recursion::effects];
-            let mut placed_effects: LocatedEffects = causes.iter().flat_map(|effects| effects(self)).collect();
-            placed_effects.sort_unstable();
-            placed_effects.dedup();
-            placed_effects
+            let mut effects: LocatedEffects = causes.iter().flat_map(|cause| cause(self)).collect();
+            effects.sort_unstable();
+            effects.dedup();
+            effects
         });
         let from_first = &all_effects[all_effects.partition_point(|(statement, _)| statement < statements.start())..];
         &from_first[..from_first.partition_point(|(statement, _)| statement <= statements.end())]

@@ -12,7 +12,7 @@ use crate::procedures::FileProcedures;
 
 /// Returns the changes of saved variables by the calls of recursive procedures and of their internal procedures.
 pub(super) fn effects(file: &FileProcedures<'_>) -> LocatedEffects {
-    let mut placed_effects = Vec::new();
+    let mut effects = Vec::new();
     for (id, unit) in file.tree.units.iter_enumerated() {
         let Some(subprogram) = file.subprogram(id) else { continue };
         let saved = saved_variables(file, id);
@@ -24,10 +24,10 @@ pub(super) fn effects(file: &FileProcedures<'_>) -> LocatedEffects {
         changes.retain(|change| change.variable().is_some_and(|symbol| saved.contains(&symbol)));
         let statements = (unit.first.index()..unit.last.index()).map(StatementId::new);
         for effect_statement in statements.filter_map(|statement| call_effect_statement(file, statement)) {
-            placed_effects.extend(changes.iter().map(|&change| (effect_statement, change)));
+            effects.extend(changes.iter().map(|&change| (effect_statement, change)));
         }
     }
-    placed_effects
+    effects
 }
 
 /// Returns the local variables of a unit that are saved, which includes those in DATA statements.

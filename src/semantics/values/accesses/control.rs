@@ -41,16 +41,19 @@ enum ControlFrameKind {
         /// else.
         completes_if: Option<Condition>,
     },
-    Branches {
-        /// The path condition under which none of the branches so far is taken.
-        remaining_guard: Condition,
-        /// The path condition at the start of the current branch.
-        start_guard: Condition,
-        /// The path conditions at the ends of the finished branches.
-        end_guards: Vec<Condition>,
-        /// Whether a jump leaves or enters a branch.
-        has_jump: bool,
-    },
+    Branches(BranchGuards),
+}
+
+/// The path conditions of a construct with alternative branches.
+struct BranchGuards {
+    /// The path condition under which none of the branches so far is taken.
+    remaining: Condition,
+    /// The path condition at the start of the current branch.
+    start: Condition,
+    /// The path conditions at the ends of the finished branches.
+    ends: Vec<Condition>,
+    /// Whether a jump leaves or enters a branch.
+    has_jump: bool,
 }
 
 /// A forward jump whose target the pass over the statements has not reached yet.
@@ -77,14 +80,8 @@ pub(super) struct ControlState<'a, 't> {
 impl<'a, 't> ControlState<'a, 't> {
     /// Returns the state on entry to a unit.
     pub(super) fn new(scalars: ScalarState<'a, 't>, exits: FxHashMap<StatementId, EarlyExits>) -> Self {
-        ControlState {
-            scalars,
-            exits,
-            guard: Condition::True,
-            loops: IndexVec::new(),
-            frames: Vec::new(),
-            jumps: Vec::new(),
-        }
+        let (loops, frames, jumps) = (IndexVec::new(), Vec::new(), Vec::new());
+        ControlState { scalars, guard: Condition::True, loops, exits, frames, jumps }
     }
 
     /// Simplifies a guard before it is stored. A contradictory guard becomes false, and an oversized guard becomes
@@ -111,29 +108,16 @@ impl<'a, 't> ControlState<'a, 't> {
     /// Begins a construct with alternative branches. No branch is entered yet.
     pub(super) fn open_branches(&mut self, last: StatementId) {
         let remaining = self.guard.clone();
-        self.open(
-            last,
-            ControlFrameKind::Branches {
-                remaining_guard: remaining,
-                start_guard: Condition::False,
-                end_guards: Vec::new(),
-                has_jump: false,
-            },
-        );
+        let guards = BranchGuards { remaining, start: Condition::False, ends: Vec::new(), has_jump: false };
+        self.open(last, ControlFrameKind::Branches(guards));
         self.guard = Condition::False;
     }
 
     /// Ends the current branch, and continues on the path on which no branch has been taken.
     pub(super) fn leave_branch(&mut self) {
-        if let Some(ControlFrame {
-            mark,
-            kind:
-                ControlFrameKind::Branches { remaining_guard: remaining, start_guard: start, end_guards: ends, has_jump },
-            ..
-        }) = self.frames.last_mut()
-        {
-            *has_jump |= self.guard != *start;
-            ends.push(std::mem::replace(&mut self.guard, remaining.clone()));
+        if let Some(ControlFrame { mark, kind: ControlFrameKind::Branches(guards), .. }) = self.frames.last_mut() {
+            guards.has_jump |= self.guard != guards.start;
+            guards.ends.push(std::mem::replace(&mut self.guard, guards.remaining.clone()));
             self.scalars.undo(*mark);
         }
     }
@@ -142,12 +126,8 @@ impl<'a, 't> ControlState<'a, 't> {
     pub(super) fn enter_branch(&mut self, condition: Condition) {
         let rest = self.bounded_guard(Condition::all([self.guard.clone(), condition.not()]));
         self.assume(condition);
-        if let Some(ControlFrame {
-            kind: ControlFrameKind::Branches { remaining_guard: remaining, start_guard: start, .. },
-            ..
-        }) = self.frames.last_mut()
-        {
-            (*remaining, *start) = (rest, self.guard.clone());
+        if let Some(ControlFrame { kind: ControlFrameKind::Branches(guards), .. }) = self.frames.last_mut() {
+            (guards.remaining, guards.start) = (rest, self.guard.clone());
         }
     }
 
@@ -185,14 +165,14 @@ impl<'a, 't> ControlState<'a, 't> {
         self.leave_branch();
         let Some(frame) = self.frames.pop() else { return };
         match frame.kind {
-            ControlFrameKind::Loop { id, completes_if: completion_condition } => {
+            ControlFrameKind::Loop { id, completes_if } => {
                 self.scalars.undo(frame.mark);
                 self.scalars.scope = self.loops[id].parent;
                 self.guard = frame.guard;
-                self.assume(completion_condition.unwrap_or(Condition::True));
+                self.assume(completes_if.unwrap_or(Condition::True));
             }
-            ControlFrameKind::Branches { has_jump: false, .. } => self.guard = frame.guard,
-            ControlFrameKind::Branches { remaining_guard: remaining, end_guards: mut ends, .. } => {
+            ControlFrameKind::Branches(BranchGuards { has_jump: false, .. }) => self.guard = frame.guard,
+            ControlFrameKind::Branches(BranchGuards { remaining, mut ends, .. }) => {
                 ends.push(remaining);
                 self.guard = self.bounded_guard(Condition::any(ends));
             }
@@ -205,15 +185,15 @@ impl<'a, 't> ControlState<'a, 't> {
         let mut guard = std::mem::replace(&mut self.guard, Condition::False);
         let current = self.scalars.scope;
         for frame in self.frames.iter_mut().rev() {
-            let ControlFrameKind::Loop { id, completes_if: completion_condition } = &mut frame.kind else { continue };
+            let ControlFrameKind::Loop { id, completes_if } = &mut frame.kind else { continue };
             let left = &self.loops[*id];
             if target.is_some_and(|target| left.header < target && target <= left.last) {
                 break;
             }
             self.scalars.scope = left.parent;
             // The guard of the jump refers to one iteration, and has no meaning outside the loop.
-            let completion_condition = completion_condition.get_or_insert_with(|| self.scalars.unknown_condition());
-            guard = Condition::all([frame.guard.clone(), completion_condition.not()]);
+            let completes_if = completes_if.get_or_insert_with(|| self.scalars.unknown_condition());
+            guard = Condition::all([frame.guard.clone(), completes_if.not()]);
         }
         let scope = std::mem::replace(&mut self.scalars.scope, current);
         if let Some(target) = target.filter(|&target| target > from) {
@@ -226,13 +206,13 @@ impl<'a, 't> ControlState<'a, 't> {
         self.guard = Condition::False;
         let current = self.scalars.scope;
         for frame in self.frames.iter_mut().rev() {
-            let ControlFrameKind::Loop { id, completes_if: completion_condition } = &mut frame.kind else { continue };
+            let ControlFrameKind::Loop { id, completes_if } = &mut frame.kind else { continue };
             let left = &self.loops[*id];
             if left.header <= header {
                 break;
             }
             self.scalars.scope = left.parent;
-            completion_condition.get_or_insert_with(|| self.scalars.unknown_condition());
+            completes_if.get_or_insert_with(|| self.scalars.unknown_condition());
         }
         self.scalars.scope = current;
     }

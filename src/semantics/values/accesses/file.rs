@@ -79,9 +79,9 @@ impl<'t> FileAccesses<'t> {
     fn is_too_deep(&self, id: UnitId) -> bool {
         let tree = self.procedures.tree;
         self.procedures.statements(id).iter().any(|&statement| {
-            let mut enclosing_constructs =
+            let mut enclosing =
                 std::iter::successors(tree.construct_of[statement], |&inner| tree.constructs[inner].parent);
-            enclosing_constructs.nth(MAX_DEPTH).is_some()
+            enclosing.nth(MAX_DEPTH).is_some()
         })
     }
 

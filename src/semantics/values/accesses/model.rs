@@ -304,10 +304,10 @@ impl UnitAccesses {
         let (positive, negative) =
             (term.terms().filter(|summand| summand.1 > 0), term.terms().filter(|summand| summand.1 < 0));
         for (atom, coefficient) in positive.chain(negative) {
-            match (coefficient < 0, text.is_empty()) {
-                (true, _) => text.push('-'),
-                (false, false) => text.push('+'),
-                (false, true) => {}
+            if coefficient < 0 {
+                text.push('-');
+            } else if !text.is_empty() {
+                text.push('+');
             }
             if coefficient.unsigned_abs() != 1 {
                 text += &format!("{}*", coefficient.unsigned_abs());

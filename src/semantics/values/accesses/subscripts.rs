@@ -124,22 +124,19 @@ impl<'t> AccessRecorder<'t> {
         &self,
         state: &mut ScalarState<'_, '_>,
         call: &SummarisedCall<'t>,
-        argument_access: &DataAccess,
+        access: &DataAccess,
     ) -> Option<Vec<DataAccess>> {
         let dummy = call.sections()?;
         if dummy.bounds.is_empty() {
-            return Some(vec![argument_access.clone()]);
+            return Some(vec![access.clone()]);
         }
-        let sections: Vec<(&AccessSection, Option<Span>)> = if argument_access.kind.may_write() {
+        let sections: Vec<(&AccessSection, Option<Span>)> = if access.kind.may_write() {
             dummy.writes.iter().map(|section| (section, None)).collect()
         } else {
             dummy.reads.iter().map(|(section, span)| (section, Some(*span))).collect()
         };
-        let declared = self
-            .bounds
-            .get(&argument_access.variable.symbol)
-            .filter(|_| argument_access.variable.components.is_empty())?;
-        let mut actual = argument_access.subscripts.clone();
+        let declared = self.bounds.get(&access.variable.symbol).filter(|_| access.variable.components.is_empty())?;
+        let mut actual = access.subscripts.clone();
         for (subscript, bounds) in actual.iter_mut().zip(declared) {
             if let AccessSubscript::Range(range) = subscript {
                 range.lower = range.lower.take().or_else(|| bounds.lower.clone());
@@ -153,9 +150,8 @@ impl<'t> AccessRecorder<'t> {
         for (section, callee_read) in sections {
             let subscripts = dummy.translate(section, &actual, &|variable| inputs.get(&variable).cloned())?;
             let is_exact = !subscripts.iter().any(|subscript| matches!(subscript, AccessSubscript::Within(_)));
-            let kind =
-                if is_exact && argument_access.kind.may_write() { AccessKind::Write } else { argument_access.kind };
-            accesses.push(DataAccess { kind, subscripts, callee_read, ..argument_access.clone() });
+            let kind = if is_exact && access.kind.may_write() { AccessKind::Write } else { access.kind };
+            accesses.push(DataAccess { kind, subscripts, callee_read, ..access.clone() });
         }
         (!accesses.is_empty()).then_some(accesses)
     }
@@ -168,10 +164,8 @@ impl<'t> AccessRecorder<'t> {
         key: &ArrayKey,
     ) -> Option<Term> {
         let (dummies, names) = (&call.summary.dummies, &self.tree.names);
-        let Some(dummy) = dummies
-            .iter()
-            .position(|candidate| candidate.as_ref().is_some_and(|candidate| candidate.symbol == key.symbol))
-        else {
+        let mut symbols = dummies.iter().map(|dummy| dummy.as_ref().map(|dummy| dummy.symbol));
+        let Some(dummy) = symbols.position(|symbol| symbol == Some(key.symbol)) else {
             let seen = self.resolved.symbol_at(state.statement, self.resolved.symbol(key.symbol).name);
             return (seen == Some(key.symbol)).then(|| state.integer_variable(key.clone()));
         };

@@ -49,29 +49,26 @@ impl DummySections {
     /// Summarises the accesses of a procedure to one dummy argument.
     pub(super) fn new(unit: &UnitAccesses, symbol: SymbolId, is_assumed_shape: bool) -> Self {
         let bounds = unit.bounds.get(&symbol).cloned().unwrap_or_default();
-        let dummy_accesses: Vec<&DataAccess> =
+        let accesses: Vec<&DataAccess> =
             unit.accesses.iter().filter(|access| access.variable.symbol == symbol).collect();
         let unknown_section = AccessSection { ranges: vec![SymbolicRange::default(); bounds.len()], is_exact: false };
         let (mut reads, mut writes) = (Vec::new(), Vec::new());
-        for (index, access) in dummy_accesses.iter().enumerate() {
+        for (index, access) in accesses.iter().enumerate() {
             let is_regular = unit.cycle_around(access.statement).is_none() && access.subscripts.len() == bounds.len();
             let section = if is_regular { unit.section(access, None) } else { unknown_section.clone() };
             let is_entry_read = || {
                 // A later write in a loop may define what the next iteration reads.
-                let is_carried = |later_access: &&DataAccess| {
-                    later_access.kind.may_write()
-                        && later_access.subscripts != access.subscripts
-                        && unit.common_loop(later_access.innermost_loop, access.innermost_loop).is_some()
+                let is_carried = |later: &&DataAccess| {
+                    later.kind.may_write()
+                        && later.subscripts != access.subscripts
+                        && unit.common_loop(later.innermost_loop, access.innermost_loop).is_some()
                 };
                 writes.is_empty()
                     && section.is_exact
                     && reads.len() < MAX_SECTIONS
-                    && !dummy_accesses[index..].iter().any(is_carried)
+                    && !accesses[index..].iter().any(is_carried)
             };
-            if access.kind == AccessKind::Read
-                && reads.iter().all(|(earlier_section, _)| *earlier_section != section)
-                && is_entry_read()
-            {
+            if access.kind == AccessKind::Read && reads.iter().all(|(read, _)| *read != section) && is_entry_read() {
                 reads.push((section, access.callee_read.unwrap_or(access.span)));
             } else if access.kind.may_write() && writes.len() <= MAX_SECTIONS && !writes.contains(&section) {
                 writes.push(section);
@@ -80,7 +77,7 @@ impl DummySections {
         if limits::exceeds!(writes.len(), MAX_SECTIONS) {
             writes = vec![unknown_section];
         }
-        let may_read = dummy_accesses.iter().any(|access| access.kind.may_read());
+        let may_read = accesses.iter().any(|access| access.kind.may_read());
         DummySections { bounds, is_assumed_shape, reads, may_read, writes }
     }
 
@@ -102,31 +99,28 @@ impl DummySections {
         let mut dimensions = self.bounds.iter().zip(&section.ranges);
         let mut subscripts = Vec::with_capacity(actual.len());
         for subscript in actual {
-            let actual_range = match subscript {
+            let passed = match subscript {
                 AccessSubscript::Index(_) => {
                     subscripts.push(subscript.clone());
                     continue;
                 }
-                AccessSubscript::Range(actual_range) => actual_range,
+                AccessSubscript::Range(passed) => passed,
                 AccessSubscript::Within(_) => return None,
             };
             let (declared, range) = dimensions.next()?;
-            let shift = difference(actual_range.lower.as_ref()?, &in_caller(declared.lower.as_ref()?)?)?;
+            let shift = difference(passed.lower.as_ref()?, &in_caller(declared.lower.as_ref()?)?)?;
             let shift_bound = |bound: &Option<Term>| sum(&in_caller(bound.as_ref()?)?, &shift);
             if !self.is_assumed_shape
                 && dimensions.len() > 0
-                && shift_bound(&declared.upper)? != *actual_range.upper.as_ref()?
+                && shift_bound(&declared.upper)? != *passed.upper.as_ref()?
             {
                 return None;
             }
-            let last = if self.is_assumed_shape { actual_range.upper.clone() } else { shift_bound(&declared.upper) };
-            let lower = if range.lower.is_some() { shift_bound(&range.lower) } else { actual_range.lower.clone() };
+            let last = if self.is_assumed_shape { passed.upper.clone() } else { shift_bound(&declared.upper) };
+            let lower = if range.lower.is_some() { shift_bound(&range.lower) } else { passed.lower.clone() };
             let upper = if range.upper.is_some() { shift_bound(&range.upper) } else { last };
             let is_exact = section.is_exact && lower.is_some() && upper.is_some();
-            let range = SymbolicRange {
-                lower: lower.or(actual_range.lower.clone()),
-                upper: upper.or(actual_range.upper.clone()),
-            };
+            let range = SymbolicRange { lower: lower.or(passed.lower.clone()), upper: upper.or(passed.upper.clone()) };
             subscripts.push(if is_exact { AccessSubscript::Range(range) } else { AccessSubscript::Within(range) });
         }
         dimensions.next().is_none().then_some(subscripts)

@@ -351,14 +351,11 @@ impl<'t> VariableUseCollector<'_, 't> {
             });
             let dummy = interface.and_then(|interface| interface.dummy_for(argument, position, names));
             // The interface of a C function often declares a scalar where the function takes an array.
-            let has_element = names_element(&usage);
-            let is_anywhere = usage.may_access_any_element
-                || interface.is_some_and(|interface| interface.is_external || interface.is_bind_c) && has_element;
-            self.argument(
-                VariableUse { is_by_callee: true, may_access_any_element: is_anywhere, callee, ..usage },
-                dummy,
-                is_subroutine,
-            );
+            let may_access_any_element = usage.may_access_any_element
+                || interface.is_some_and(|interface| interface.is_external || interface.is_bind_c)
+                    && names_element(&usage);
+            let usage = VariableUse { is_by_callee: true, may_access_any_element, callee, ..usage };
+            self.argument(usage, dummy, is_subroutine);
         }
     }
 
@@ -383,8 +380,8 @@ impl<'t> VariableUseCollector<'_, 't> {
 
     /// Records the accesses of a callee to an actual argument.
     fn argument(&mut self, mut usage: VariableUse<'t>, dummy: Option<&InterfaceDummy>, is_subroutine: bool) {
-        let properties = dummy.map(|dummy| dummy.attributes).unwrap_or_default();
-        let intent = if properties.value { Some(Intent::In) } else { properties.intent };
+        let attributes = dummy.map(|dummy| dummy.attributes).unwrap_or_default();
+        let intent = if attributes.value { Some(Intent::In) } else { attributes.intent };
         let sections = usage.callee.as_ref().and_then(SummarisedCall::sections);
         let is_scalar =
             sections.map_or(dummy.is_some_and(|dummy| dummy.shape.is_none()), |sections| sections.bounds.is_empty());
@@ -399,7 +396,7 @@ impl<'t> VariableUseCollector<'_, 't> {
             self.unit_uses.uses.push(VariableUse { kind, ..usage.clone() });
         }
         // The callee may keep a pointer to a TARGET argument, or write to the target of a pointer.
-        let is_input = intent == Some(Intent::In) && !properties.pointer && !properties.target;
+        let is_input = intent == Some(Intent::In) && !attributes.pointer && !attributes.target;
         if intent == Some(Intent::Out) || may_write && !is_input {
             let is_certain = intent == Some(Intent::Out) && is_scalar;
             usage.kind = if is_certain { AccessKind::Write } else { AccessKind::MayWrite };

@@ -76,13 +76,13 @@ impl<'a, 't> ScalarState<'a, 't> {
     pub(super) fn new(
         procedures: &'a FileProcedures<'t>,
         unit: UnitId,
-        changed_inside: &'a FxHashSet<SymbolId>,
+        changed_by_internal: &'a FxHashSet<SymbolId>,
         constants: OuterConstants,
     ) -> Self {
         ScalarState {
             procedures,
             unit,
-            changed_by_internal: changed_inside,
+            changed_by_internal,
             constants,
             statement: StatementId::default(),
             scope: None,

@@ -19,7 +19,7 @@ use crate::flow::{ImplicitEffect, Jumps, canonical_symbol, do_loop_exits, ends_p
 use crate::names::{Resolved, SymbolId};
 use crate::procedures::FileProcedures;
 
-/// Returns the accesses of a unit. `changed_inside` holds the variables that its internal procedures may change.
+/// Returns the accesses of a unit. `changed_by_internal` holds the variables that its internal procedures may change.
 ///
 /// Also returns the value that each integer expression in `probes` has just before its statement. The probes must be in
 /// source order.
@@ -27,7 +27,7 @@ pub(super) fn walk<'t>(
     procedures: &FileProcedures<'t>,
     unit: UnitId,
     uses: &UnitUses<'t>,
-    changed_inside: &FxHashSet<SymbolId>,
+    changed_by_internal: &FxHashSet<SymbolId>,
     constants: OuterConstants,
     probes: &[(StatementId, &Expression)],
 ) -> (UnitAccesses, Vec<Option<Term>>) {
@@ -47,7 +47,7 @@ pub(super) fn walk<'t>(
         change_counts,
         jumps: &graph.jumps,
         backward: BackwardJumps::new(&graph.jumps),
-        control: ControlState::new(ScalarState::new(procedures, unit, changed_inside, constants), exits),
+        control: ControlState::new(ScalarState::new(procedures, unit, changed_by_internal, constants), exits),
         recorder: AccessRecorder::new(tree, resolved),
         case_conditions: FxHashMap::default(),
         possible_stops: Vec::new(),
@@ -118,9 +118,8 @@ impl<'a, 't> AccessWalker<'a, 't> {
         if self.backward.targets.binary_search(&id).is_ok() {
             self.begin_repetition(id);
         }
-        let implicit: Vec<_> =
-            self.procedures.implicit_effects(id..=id).iter().map(|(_, effect)| effect.variable()).collect();
-        self.control.scalars.forget(&implicit);
+        let implicit = self.procedures.implicit_effects(id..=id);
+        self.control.scalars.forget(&Vec::from_iter(implicit.iter().map(|(_, effect)| effect.variable())));
         self.execute(id, kind, self.uses_in(id..=id));
         while self.control.innermost_construct().is_some_and(|(last, _)| last <= id) {
             self.control.close();
@@ -193,15 +192,14 @@ impl<'a, 't> AccessWalker<'a, 't> {
 
     /// Returns the last statement of the construct that a statement opens, or else the statement itself.
     fn last_statement(&self, id: StatementId) -> StatementId {
-        self.construct(id)
-            .filter(|construct| construct.headers.first() == Some(&id))
-            .map_or(id, |construct| construct.last)
+        let opened = self.construct(id).filter(|construct| construct.headers.first() == Some(&id));
+        opened.map_or(id, |construct| construct.last)
     }
 
     fn execute(&mut self, id: StatementId, kind: &'t StatementKind, uses: &'a [VariableUse<'t>]) {
         use StatementKind as Kind;
-        let (innermost, guard) = (self.control.scalars.scope, self.control.guard.clone());
-        self.points.push(StatementPoint { statement: id, innermost_loop: innermost, guard });
+        let (innermost_loop, guard) = (self.control.scalars.scope, self.control.guard.clone());
+        self.points.push(StatementPoint { statement: id, innermost_loop, guard });
         match kind {
             Kind::Assignment { target, value } => self.assign(id, target, value, uses),
             Kind::If { .. } | Kind::Forall { .. } => self.execute_one_line(id, kind, uses),
@@ -433,12 +431,9 @@ impl<'a, 't> AccessWalker<'a, 't> {
     /// Executes EXIT or CYCLE.
     fn leave_construct(&mut self, id: StatementId, name: Option<Identifier>) {
         let tree = self.tree;
-        let mut enclosing_constructs =
-            std::iter::successors(self.construct(id), |inner| Some(&tree.constructs[inner.parent?]));
-        let left = enclosing_constructs.find(|construct| match name {
-            Some(name) => tree.statements[construct.headers[0]]
-                .construct_name
-                .is_some_and(|construct_name| construct_name.name == name.name),
+        let mut enclosing = std::iter::successors(self.construct(id), |inner| Some(&tree.constructs[inner.parent?]));
+        let left = enclosing.find(|construct| match name {
+            Some(name) => tree.statements[construct.headers[0]].construct_name.is_some_and(|own| own.name == name.name),
             None => construct.kind == ConstructKind::Do,
         });
         match left {
