@@ -15,10 +15,10 @@ use camfort_source::{LineColumn, SourceForm, SourceTexts, Span};
 use camfort_syntax::{Tree, UnitId, UnitKind};
 
 use super::attach::{
-    AttachedSpecification, RegionScopes, RegionSource, Specifications, span_of, visit_region_variables, whole_span,
+    AttachedSpecification, RegionScopes, RegionSource, Specifications, name_span, visit_region_variables, whole_span,
 };
-use super::check::{CheckInput, CheckOptions, CheckRequest, Require, check, offsets_text};
-use super::computations::{Computation, FileReadSummaries};
+use super::check::{CheckInput, CheckOptions, Require, offsets_text};
+use super::computations::{ArrayAccess, Computation, FileReadSummaries, UndescribedArray};
 use super::infer::{Inference, InferredComputation, insertions};
 use super::spec::{Region, SpecificationText};
 use super::{AnalysisDepth, StencilOptions, Stencils, attach, summarise};
@@ -52,35 +52,30 @@ pub struct AssistOutcome {
 }
 
 impl AssistOutcome {
-    /// Adds the items that appear only in `other_outcome`, the results for another preprocessor configuration. A proposed
+    /// Adds the items that appear only in `other`, the results for another preprocessor configuration. A proposed
     /// comment insertion is withdrawn if that configuration compiles the statement but does not propose the same lines.
-    fn add_configuration(&mut self, view: &FileView<'_>, other_outcome: AssistOutcome) {
-        for computation in self
-            .computations
-            .iter_mut()
-            .filter(|computation| view.is_active(view.path(), computation.location.start.line))
-        {
-            let counterpart = other_outcome
-                .computations
-                .iter()
-                .find(|candidate| candidate.location.start == computation.location.start);
+    fn add_configuration(&mut self, view: &FileView<'_>, other: AssistOutcome) {
+        for computation in &mut self.computations {
+            let start = computation.location.start;
+            if !view.is_active(view.path(), start.line) {
+                continue;
+            }
+            let counterpart = other.computations.iter().find(|candidate| candidate.location.start == start);
             if counterpart.is_none_or(|counterpart| counterpart.insertions != computation.insertions) {
                 computation.insertions.clear();
             }
         }
-        merge_by_position(&mut self.computations, other_outcome.computations, |computation| computation.location.start);
-        merge_by_position(&mut self.specifications, other_outcome.specifications, |specification| {
-            specification.location.start
-        });
-        merge_by_position(&mut self.regions, other_outcome.regions, |mention| mention.location.start);
-        self.foldable_ranges.extend(other_outcome.foldable_ranges);
+        merge_by_position(&mut self.computations, other.computations, |computation| computation.location.start);
+        merge_by_position(&mut self.specifications, other.specifications, |specification| specification.location.start);
+        merge_by_position(&mut self.regions, other.regions, |mention| mention.location.start);
+        self.foldable_ranges.extend(other.foldable_ranges);
         self.foldable_ranges.sort_unstable();
         self.foldable_ranges.dedup_by_key(|(first, _)| *first);
     }
 }
 
-/// Inserts the items of `new_items` into `items`, which is sorted by position. An item is skipped if `items` already has
-/// an item at the same position.
+/// Inserts the items of `new_items` into `items`, which is sorted by position. An item is skipped if `items` already
+/// has an item at the same position.
 fn merge_by_position<T>(items: &mut Vec<T>, new_items: Vec<T>, position: fn(&T) -> LineColumn) {
     for item in new_items {
         if let Err(index) = items.binary_search_by_key(&position(&item), position) {
@@ -193,31 +188,20 @@ impl Analysis for Assist {
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> AssistOutcome {
         let file = self.stencils.analyse_file(view, context, AnalysisDepth::Inference);
-        let request = CheckRequest {
-            require: self.require,
-            registry: self.stencils.options.rules,
-            levels: &self.stencils.options.levels,
-            is_input_file: &|included| context.project.contains_file(included),
-            filter: None,
-        };
+        let checked = self.stencils.check(&file, context, self.require, None);
         let scopes = file.scopes();
         let input = file.check_input(&scopes);
-        let checked = check(input, &mut self.stencils.solver(), request, view.front_end_findings());
         let mut findings = checked.findings;
         self.stencils.options.levels.apply(&mut findings);
         let tree = view.tree();
         let lines = |inference: &Inference| {
             wrap_insertions(insertions(tree, inference, &checked.covered, self.marker), self.line_length)
         };
+        let attached = input.specifications.attached.iter();
         AssistOutcome {
             findings,
             computations: computations(input, lines),
-            specifications: input
-                .specifications
-                .attached
-                .iter()
-                .filter_map(|attached| written_specification(input, attached))
-                .collect(),
+            specifications: attached.filter_map(|attached| written_specification(input, attached)).collect(),
             regions: region_mentions(input.scopes, input.specifications),
             foldable_ranges: foldable_ranges(tree, input.specifications),
             is_fixed_form: tree.source.form == SourceForm::Fixed,
@@ -266,8 +250,7 @@ fn computations(input: CheckInput<'_>, lines: impl Fn(&Inference) -> Vec<LineIns
             is_annotated_by_default: input.paper || inferred.is_some_and(|inferred| inferred.reads_neighbour),
         }
     };
-    let mut computations: Vec<AssistedComputation> =
-        input.computations.iter().filter(is_in_input_file).map(assisted).collect();
+    let mut computations: Vec<_> = input.computations.iter().filter(is_in_input_file).map(assisted).collect();
     computations.sort_by(|previous, next| previous.location.cmp(&next.location));
     computations
 }
@@ -278,19 +261,16 @@ fn arrays(
     inferred: Option<&InferredComputation>,
 ) -> Vec<AssistedArray> {
     let specifications = |name: &str| -> Vec<String> {
-        let inferred_specifications = inferred.map_or(&[][..], |inferred| &inferred.specifications);
-        let array_specifications = inferred_specifications
-            .iter()
-            .filter(|specification| specification.variables.iter().any(|variable| variable == name));
-        array_specifications.map(|specification| specification.text.clone()).collect()
+        let lines = inferred.into_iter().flat_map(|inferred| &inferred.specifications);
+        let lines = lines.filter(|line| line.variables.iter().any(|variable| variable == name));
+        lines.map(|line| line.text.clone()).collect()
     };
     let reason = |name: &str| {
         let unspecified_arrays = inferred.map_or(&[][..], |inferred| &inferred.unspecified);
         unspecified_arrays.iter().find(|entry| entry.variable == name).map(|entry| entry.reason.explanation())
     };
-    let assisted = |array: &Result<_, _>| match array {
+    let assisted = |array: &Result<ArrayAccess, UndescribedArray>| match array {
         Ok(access) => {
-            let access: &super::computations::ArrayAccess = access;
             let reads = access.reads.iter().map(|read| AssistedRead {
                 location: Location::from_span(texts, read.span),
                 offsets: read.offsets.iter().map(|&index| DecodedIndex::decode(index?).offset()).collect(),
@@ -304,16 +284,13 @@ fn arrays(
                 reason: reason(&access.spelling),
             }
         }
-        Err(undescribed) => {
-            let undescribed: &super::computations::UndescribedArray = undescribed;
-            AssistedArray {
-                name: undescribed.spelling.clone(),
-                reads: Vec::new(),
-                read_once: false,
-                specifications: Vec::new(),
-                reason: Some(undescribed.reason.explanation()),
-            }
-        }
+        Err(undescribed) => AssistedArray {
+            name: undescribed.spelling.clone(),
+            reads: Vec::new(),
+            read_once: false,
+            specifications: Vec::new(),
+            reason: Some(undescribed.reason.explanation()),
+        },
     };
     computation.arrays.iter().map(assisted).collect()
 }
@@ -332,8 +309,7 @@ fn written_specification(input: CheckInput<'_>, attached: &AttachedSpecification
 
 /// Returns the text of a specification on one line, with each run of blanks reduced to one blank.
 fn one_line(text: &SpecificationText) -> String {
-    let words: Vec<String> = String::from_utf8_lossy(&text.text).split_whitespace().map(str::to_owned).collect();
-    words.join(" ")
+    String::from_utf8_lossy(&text.text).split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 /// Returns every mention of a region variable in the input file, in source order.
@@ -380,7 +356,7 @@ fn collect_uses(
             None => None,
         };
         if let Some((variable, file)) = declared {
-            let location = Location::from_span(texts, span_of(text, name.offset, name.text.len()));
+            let location = Location::from_span(texts, name_span(text, name));
             mentions.push(RegionMention { variable, location, is_declaration: false, file });
         }
     });

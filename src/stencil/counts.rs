@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use camfort_diagnostics::counts::{Additive, count_table, counted};
 
-use super::infer::{Inference, Reason, UnspecifiedArray};
+use super::infer::{Inference, InferredComputation, Reason, UnspecifiedArray};
 use crate::SpecificationVerdicts;
 
 /// The numbers of specifications that `check` reports in its summary.
@@ -84,23 +84,17 @@ impl InferenceCounts {
         for array in computations.iter().flat_map(|computation| &computation.unspecified) {
             *unspecified.entry(array.reason).or_default() += 1;
         }
+        let count = |accepts: fn(&InferredComputation) -> bool| {
+            computations.iter().filter(|computation| accepts(computation)).count()
+        };
         InferenceCounts {
             computations: computations.len(),
-            specified_computations: computations
-                .iter()
-                .filter(|computation| !computation.specifications.is_empty())
-                .count(),
-            fully_specified: computations
-                .iter()
-                .filter(|computation| computation.unspecified.iter().all(has_only_fixed_indices))
-                .count(),
-            linear_computations: computations
-                .iter()
-                .filter(|computation| !computation.unspecified.iter().any(is_not_linear))
-                .count(),
+            specified_computations: count(|computation| !computation.specifications.is_empty()),
+            fully_specified: count(|computation| computation.unspecified.iter().all(has_only_fixed_indices)),
+            linear_computations: count(|computation| !computation.unspecified.iter().any(is_not_linear)),
             specifications: computations.iter().map(|computation| computation.specifications.len()).sum(),
             unspecified,
-            skipped_computations: computations.iter().filter(|computation| computation.is_skipped).count(),
+            skipped_computations: count(|computation| computation.is_skipped),
             insertions: 0,
         }
     }

@@ -9,7 +9,7 @@ use camfort_project::workspace::{FileView, SummaryLookup};
 use camfort_solve::{AnswerCache, DecisionProcedure, Solver};
 
 use super::attach::{self, ModuleRegions, RegionScopes, RegionsByFile, Specifications};
-use super::check::{CheckInput, describe_as_specified};
+use super::check::{self, CheckInput, CheckRequest, CheckedFile, ClaimFilter, Require, describe_as_specified};
 use super::computations::{self, Computation, FileReadSummaries, SummaryLibrary};
 use super::infer::{self, DraftCache, Inference, InferenceOptions, Language};
 use super::rules;
@@ -96,12 +96,8 @@ pub fn summarise(view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSumm
 
 impl Stencils {
     pub fn new(options: StencilOptions) -> Self {
-        Stencils {
-            options,
-            solver_cache: AnswerCache::default(),
-            drafts: DraftCache::default(),
-            regions: RegionsByFile::default(),
-        }
+        let (solver_cache, drafts, regions) = Default::default();
+        Stencils { options, solver_cache, drafts, regions }
     }
 
     /// Returns a solver that uses the run's cache.
@@ -109,7 +105,7 @@ impl Stencils {
         self.solver_cache.wrap(self.options.solver.solver())
     }
 
-    /// Finds the specification comments of a file, and the array computations that the `AnalysisDepth` argument selects.
+    /// Finds the specification comments of a file, and the array computations that `depth` selects.
     pub fn analyse_file<'v>(
         &'v self,
         view: &'v FileView<'v>,
@@ -117,23 +113,15 @@ impl Stencils {
         depth: AnalysisDepth,
     ) -> StencilFile<'v> {
         let (tree, names) = (view.tree(), view.names());
-        let modules = ModuleRegions::new(context.project, &self.regions);
-        let specifications = attach::find_specifications(tree, names, modules);
-        let specified_statements: BTreeSet<_> =
-            specifications.attached.iter().map(|attached| attached.statement).collect();
+        let mut file = self.read_comments(view, context);
+        let specified: BTreeSet<_> = file.specifications.attached.iter().map(|attached| attached.statement).collect();
         let (paper, library) = (self.options.paper, &context.summaries);
-        let (computations, inference) = match depth {
-            AnalysisDepth::Specified => (
-                computations::specified_computations(tree, names, paper, &specified_statements, library),
-                Inference::default(),
-            ),
-            AnalysisDepth::Inference => {
-                let computations = computations::computations(tree, names, paper, &specified_statements, library);
-                let inference = infer::infer(tree, &computations, self.options.inference_options(), &self.drafts);
-                (computations, inference)
-            }
-        };
-        let mut file = StencilFile { view, modules, specifications, computations, inference, paper };
+        if depth == AnalysisDepth::Specified {
+            file.computations = computations::specified_computations(tree, names, paper, &specified, library);
+        } else {
+            file.computations = computations::computations(tree, names, paper, &specified, library);
+            file.inference = infer::infer(tree, &file.computations, self.options.inference_options(), &self.drafts);
+        }
         let descriptions = describe_as_specified(file.check_input(&file.scopes()));
         for ((statement, array), description) in descriptions {
             let index = file.computations.partition_point(|computation| computation.statement < statement);
@@ -153,6 +141,24 @@ impl Stencils {
         let (computations, inference) = (Vec::new(), Inference::default());
         StencilFile { view, modules, specifications, computations, inference, paper: self.options.paper }
     }
+
+    /// Checks the specifications of a file. If a filter is given, only the claims that it selects are reported.
+    pub(crate) fn check(
+        &self,
+        file: &StencilFile<'_>,
+        context: &Context<'_, FileReadSummaries>,
+        require: Require,
+        filter: Option<&ClaimFilter<'_>>,
+    ) -> CheckedFile {
+        let request = CheckRequest {
+            require,
+            registry: self.options.rules,
+            levels: &self.options.levels,
+            is_input_file: &|included| context.project.contains_file(included),
+            filter,
+        };
+        check::check(file.check_input(&file.scopes()), &mut self.solver(), request, file.view.front_end_findings())
+    }
 }
 
 /// A file's specifications and computations. The computations include every statement that has a specification.
@@ -169,21 +175,12 @@ pub struct StencilFile<'v> {
 impl StencilFile<'_> {
     /// Returns the resolver for the file's region variables.
     pub fn scopes(&self) -> RegionScopes<'_> {
-        RegionScopes {
-            tree: self.view.tree(),
-            resolved: self.view.names(),
-            modules: self.modules,
-            regions: &self.specifications.regions,
-        }
+        let (tree, resolved) = (self.view.tree(), self.view.names());
+        RegionScopes { tree, resolved, modules: self.modules, regions: &self.specifications.regions }
     }
 
     pub fn check_input<'s>(&'s self, scopes: &'s RegionScopes<'s>) -> CheckInput<'s> {
-        CheckInput {
-            scopes,
-            specifications: &self.specifications,
-            computations: &self.computations,
-            inference: &self.inference,
-            paper: self.paper,
-        }
+        let StencilFile { specifications, computations, inference, paper, .. } = self;
+        CheckInput { scopes, specifications, computations, inference, paper: *paper }
     }
 }

@@ -2,8 +2,8 @@
 //! (docs/reference/semantics.md, section 1).
 //!
 //! A *group* is a sequence of specification comments above one statement. Each of them is *attached* to that statement.
-//! Entry point: [`find_specifications`]; result: [`Specifications`], with findings for malformed and unattached comments.
-//! [`crate::check`] decides whether an attached specification holds.
+//! Entry point: [`find_specifications`]; result: [`Specifications`], with findings for malformed and unattached
+//! comments. [`crate::check`] decides whether an attached specification holds.
 
 mod inactive;
 mod lines;
@@ -14,7 +14,7 @@ mod tests;
 
 pub use inactive::inactive_specifications;
 pub use lines::CommentLines;
-pub use position::{denote_finding, finding, span_of, whole_span};
+pub use position::{denote_finding, finding, name_span, span_of, whole_span};
 pub use regions::{DeclaredRegion, ModuleRegions, RegionScopes, RegionSource, RegionsByFile, visit_region_variables};
 
 use camfort_diagnostics::Finding;
@@ -117,17 +117,17 @@ fn read_comment(
             }
         }
         SpecificationLine::Specification(specification) => match attachment_target(tree, next) {
-            Ok(last) => {
-                let statement = next;
-                result.attached.push(AttachedSpecification {
+            Ok(construct_end) => {
+                let attached = AttachedSpecification {
                     specification,
                     text,
-                    statement,
-                    construct_end: last,
+                    statement: next,
+                    construct_end,
                     unit,
                     order,
                     old_spellings,
-                });
+                };
+                result.attached.push(attached);
             }
             Err(message) => {
                 result.findings.push(finding(tree, &rules::UNATTACHED_SPECIFICATION, whole_span(&text), message));
@@ -146,14 +146,13 @@ fn attachment_target(tree: &Tree, next: StatementId) -> Result<Option<StatementI
     if let StatementKind::Unparsed(_) = statement.kind {
         return Err("The specification cannot be checked, because the next statement could not be parsed");
     }
-    let construct = tree.construct_of[next].map(|construct| &tree.constructs[construct]);
-    match construct {
-        Some(construct)
-            if construct.headers.first() == Some(&next)
-                && matches!(construct.kind, ConstructKind::Do | ConstructKind::Forall | ConstructKind::Where) =>
-        {
-            Ok(Some(construct.last))
-        }
-        _ => Err("The next statement contains no array computation"),
-    }
+    construct_end(tree, next).map(Some).ok_or("The next statement contains no array computation")
+}
+
+/// Returns the last statement of the construct that `opening` begins, or `None` unless a specification above that
+/// construct applies to its body.
+pub(crate) fn construct_end(tree: &Tree, opening: StatementId) -> Option<StatementId> {
+    let construct = &tree.constructs[tree.construct_of.get(opening).copied().flatten()?];
+    let applies_to_body = matches!(construct.kind, ConstructKind::Do | ConstructKind::Forall | ConstructKind::Where);
+    (applies_to_body && construct.headers.first() == Some(&opening)).then_some(construct.last)
 }

@@ -5,11 +5,16 @@ use camfort_source::{Comment, Span};
 use camfort_syntax::{StatementId, Tree, UnitId};
 
 use crate::rules;
-use crate::spec::{CommentText, DenoteError, SpecificationText};
+use crate::spec::{CommentText, DenoteError, SpecificationText, SpelledName};
 
 /// Returns the source span of the `length` bytes at `offset` in a specification's text.
 pub fn span_of(text: &SpecificationText, offset: usize, length: usize) -> Span {
     Span::new(text.source_offset(offset), text.source_offset(offset + length))
+}
+
+/// Returns the source span of a name in a specification's text.
+pub fn name_span(text: &SpecificationText, name: &SpelledName) -> Span {
+    span_of(text, name.offset, name.text.len())
 }
 
 /// Returns the source span of a specification, from its keyword to its end.
@@ -36,9 +41,8 @@ pub(super) fn comment_texts(tree: &Tree) -> Vec<CommentText<'_>> {
 
 /// Returns the statement that follows a specification.
 pub(super) fn statement_below(comments: &[CommentText<'_>], text: &SpecificationText) -> StatementId {
-    comments[text.comments.clone()]
-        .last()
-        .map_or(StatementId::default(), |comment| StatementId::from_raw(comment.statements_before))
+    let last = comments[text.comments.clone()].last();
+    last.map_or(StatementId::default(), |comment| StatementId::from_raw(comment.statements_before))
 }
 
 /// Returns the program unit that contains a comment directly above the statement `next`.
@@ -51,9 +55,7 @@ pub(super) fn unit_at(tree: &Tree, next: StatementId) -> Option<UnitId> {
 /// Returns the finding for a region expression that cannot be evaluated, such as one with an unknown region variable.
 pub fn denote_finding(tree: &Tree, text: &SpecificationText, error: &DenoteError) -> Finding {
     let (rule, span) = match error {
-        DenoteError::UnknownVariable(name) => {
-            (&rules::UNKNOWN_REGION_VARIABLE, span_of(text, name.offset, name.text.len()))
-        }
+        DenoteError::UnknownVariable(name) => (&rules::UNKNOWN_REGION_VARIABLE, name_span(text, name)),
         DenoteError::InvalidDimension { offset, .. } => (&rules::INVALID_DIMENSION, span_of(text, *offset, 1)),
         DenoteError::TooLarge => (&rules::MALFORMED_SPECIFICATION, whole_span(text)),
     };

@@ -9,7 +9,7 @@ use camfort_semantics::names::{Resolved, SymbolKind};
 use camfort_source::{Span, limits};
 use camfort_syntax::{Tree, UnitId, UnitKind};
 
-use super::position::{comment_texts, denote_finding, finding, span_of, statement_below, unit_at};
+use super::position::{comment_texts, denote_finding, finding, name_span, statement_below, unit_at};
 use crate::rules;
 use crate::spec::{
     Denotation, DenoteError, MAX_RANK, OldSpelling, Region, RegionDeclaration, RegionEnvironment, SpecificationLine,
@@ -34,8 +34,7 @@ pub struct DeclaredRegion {
 impl DeclaredRegion {
     /// Returns the span of the variable's name in the declaration.
     pub fn name_span(&self) -> Span {
-        let name = &self.declaration.name;
-        span_of(&self.text, name.offset, name.text.len())
+        name_span(&self.text, &self.declaration.name)
     }
 }
 
@@ -48,10 +47,10 @@ pub struct RegionDeclarations {
 
 impl RegionDeclarations {
     /// Adds a declaration. The program unit of the declaration must not already have a region variable with that name.
-    pub(super) fn push(&mut self, region: DeclaredRegion, meaning: Denotation) {
+    pub(super) fn push(&mut self, region: DeclaredRegion, denotation: Denotation) {
         let index = self.declared.len();
         self.by_scope.entry(region.unit).or_default().insert(region.declaration.name.key(), index);
-        self.declared.push((region, meaning));
+        self.declared.push((region, denotation));
     }
 
     /// Returns all declarations in source order, each with the region that it denotes for an array of the maximum rank.
@@ -96,8 +95,8 @@ pub struct RegionScopes<'t> {
 
 impl<'t> RegionScopes<'t> {
     /// Evaluates a region expression for an array of the given rank. Variables are looked up in `unit`, among the
-    /// declarations in the first `order` specification comments. `default_axes` has the default loop variable of each array
-    /// dimension, as in [`RegionEnvironment`].
+    /// declarations in the first `order` specification comments. `default_dimensions` has the default loop variable of
+    /// each array dimension, as in [`RegionEnvironment`].
     ///
     /// # Errors
     ///
@@ -106,17 +105,13 @@ impl<'t> RegionScopes<'t> {
         &self,
         region: &Region,
         rank: usize,
-        default_axes: &[Option<usize>],
+        default_dimensions: &[Option<usize>],
         unit: Option<UnitId>,
         order: usize,
     ) -> Result<Denotation, DenoteError> {
         let regions = |name: &str| self.variable_denotation(name, unit, order);
         let constants = |name: &str| self.constant(name, unit);
-        denote(
-            region,
-            rank,
-            &RegionEnvironment { regions: &regions, constants: &constants, default_dimensions: default_axes },
-        )
+        denote(region, rank, &RegionEnvironment { regions: &regions, constants: &constants, default_dimensions })
     }
 
     /// Returns the value of a named constant in a unit.
@@ -168,11 +163,8 @@ impl<'t> RegionScopes<'t> {
         }
         let is_exported =
             |region: &DeclaredRegion| region.unit.is_some_and(|unit| self.tree.units[unit].kind == UnitKind::Module);
-        let unused = declared
-            .iter()
-            .enumerate()
-            .filter(|(index, (region, _))| !used_indices.contains(index) && !is_exported(region));
-        unused.map(|(_, (region, _))| region).collect()
+        let unused = declared.iter().enumerate().filter(|(index, _)| !used_indices.contains(index));
+        unused.map(|(_, (region, _))| region).filter(|region| !is_exported(region)).collect()
     }
 
     /// Finds the innermost declaration of `name` in a unit or its hosts, among the first `order` specification
@@ -186,12 +178,7 @@ impl<'t> RegionScopes<'t> {
 
     /// Returns the lower-case names of the region variables in a region expression, each with the site of its
     /// declaration. A name has several sites if several used modules declare it.
-    pub fn sources<'r>(
-        &self,
-        region: &'r Region,
-        unit: Option<UnitId>,
-        order: usize,
-    ) -> Vec<(String, RegionSource<'t>)> {
+    pub fn sources(&self, region: &Region, unit: Option<UnitId>, order: usize) -> Vec<(String, RegionSource<'t>)> {
         let mut names = BTreeSet::new();
         visit_region_variables(region, &mut |name| {
             names.insert(name.key());
@@ -252,10 +239,10 @@ impl<'t> Exports<'t> {
         't: 'm,
     {
         let declaring = self.declaring_modules(modules, name);
-        let meanings: Vec<Denotation> =
+        let denotations: Vec<Denotation> =
             declaring.into_iter().filter_map(|module| self.declared_region(module, name, depth)).collect();
-        let first = meanings.first()?;
-        meanings.iter().all(|meaning| meaning.union == first.union).then(|| first.clone())
+        let first = denotations.first()?;
+        denotations.iter().all(|denotation| denotation.union == first.union).then(|| first.clone())
     }
 
     /// Returns the modules whose declaration of `name` is visible through the given used modules.
@@ -295,18 +282,15 @@ impl<'t> Exports<'t> {
     /// Returns the region that a module's own declaration of `name` denotes.
     fn declared_region(&mut self, module: &str, name: &str, depth: usize) -> Option<Denotation> {
         let key = (module.to_owned(), name.to_owned());
-        if let Some(cached_meaning) = self.cache.get(&key) {
-            return cached_meaning.clone();
+        if let Some(cached) = self.cache.get(&key) {
+            return cached.clone();
         }
         // Cyclic declarations have no meaning.
         self.cache.insert(key.clone(), None);
-        let meaning = if !limits::reached!(VARIABLES_DEEP, depth >= VARIABLES_DEEP) {
-            self.evaluate_declaration(module, name, depth)
-        } else {
-            None
-        };
-        self.cache.insert(key, meaning.clone());
-        meaning
+        let is_too_deep = limits::reached!(VARIABLES_DEEP, depth >= VARIABLES_DEEP);
+        let denotation = if is_too_deep { None } else { self.evaluate_declaration(module, name, depth) };
+        self.cache.insert(key, denotation.clone());
+        denotation
     }
 
     fn evaluate_declaration(&mut self, module: &str, name: &str, depth: usize) -> Option<Denotation> {
@@ -317,13 +301,13 @@ impl<'t> Exports<'t> {
         visit_region_variables(&declaration.region, &mut |name| {
             inner.insert(name.key(), None);
         });
-        for (name, meaning) in &mut inner {
-            *meaning = self.exported_region(std::iter::once(module), name, depth + 1);
+        for (name, denotation) in &mut inner {
+            *denotation = self.exported_region(std::iter::once(module), name, depth + 1);
         }
         let regions = |name: &str| inner.get(name)?.clone();
         let constants = |name: &str| self.resolved.constant_in_module(module, name);
-        let meanings = RegionEnvironment { regions: &regions, constants: &constants, default_dimensions: &[] };
-        denote(&declaration.region, MAX_RANK, &meanings).ok()
+        let environment = RegionEnvironment { regions: &regions, constants: &constants, default_dimensions: &[] };
+        denote(&declaration.region, MAX_RANK, &environment).ok()
     }
 }
 
@@ -362,8 +346,8 @@ impl<'p> ModuleRegions<'p> {
     /// Returns the text of the first declaration of the region variable `name` in a module.
     fn declaration_text(self, resolved: &Resolved, module: &str, name: &str) -> Option<Vec<u8>> {
         let file = resolved.file_of_module(module)?;
-        let find_out = |file: &Path| Some(module_regions(&self.project.declarations(file).ok()?));
-        let regions = self.cache.0.get_or_compute(file, find_out)?;
+        let read_regions = |file: &Path| Some(module_regions(&self.project.declarations(file).ok()?));
+        let regions = self.cache.0.get_or_compute(file, read_regions)?;
         let declared = regions.iter().find(|region| region.module == module && region.name == name)?;
         Some(declared.text.clone())
     }

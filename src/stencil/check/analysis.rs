@@ -7,8 +7,7 @@ use camfort_solve::Solver;
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
-use super::check;
-use super::input::{CheckInput, CheckRequest, CheckedFile, ClaimFilter, Require};
+use super::input::{CheckInput, CheckedFile, ClaimFilter, Require};
 use crate::computations::FileReadSummaries;
 use crate::{AnalysisDepth, StencilOptions, Stencils, summarise};
 
@@ -42,18 +41,15 @@ pub struct SpecificationVerdicts {
 impl SpecificationVerdicts {
     /// Adds the verdicts of another preprocessor configuration. A specification holds if it holds in every
     /// configuration that contains it.
-    pub fn add_configuration(&mut self, view: &FileView<'_>, other_verdicts: SpecificationVerdicts) {
-        let other_verdicts = other_verdicts.attached;
-        let mut verdict_by_location: FxHashMap<Location, bool> = other_verdicts.iter().cloned().collect();
-        for (location, verdict) in &mut self.attached {
-            *verdict &= verdict_by_location.remove(location).unwrap_or(true);
+    pub fn add_configuration(&mut self, view: &FileView<'_>, other: SpecificationVerdicts) {
+        let mut unmatched: FxHashMap<Location, bool> = other.attached.iter().cloned().collect();
+        for (location, holds) in &mut self.attached {
+            *holds &= unmatched.remove(location).unwrap_or(true);
         }
-        for (location, verdict) in
-            other_verdicts.into_iter().filter(|(location, _)| verdict_by_location.contains_key(location))
-        {
+        for (location, holds) in other.attached.into_iter().filter(|(location, _)| unmatched.contains_key(location)) {
             // The primary configuration has already counted the specifications in inactive branches of included files.
             self.specification_count += usize::from(view.texts().find_by_path(&location.path).is_none());
-            self.attached.push((location, verdict));
+            self.attached.push((location, holds));
         }
         self.specification_count = self.specification_count.max(self.attached.len());
         self.holding_count = self.attached.iter().filter(|(_, is_satisfied)| *is_satisfied).count();
@@ -108,25 +104,13 @@ impl Check {
             Require::Nothing => AnalysisDepth::Specified,
         };
         let file = self.stencils.analyse_file(view, context, depth);
-        let request = CheckRequest {
-            require: self.require,
-            registry: self.stencils.options.rules,
-            levels: &self.stencils.options.levels,
-            is_input_file: &|included| context.project.contains_file(included),
-            filter,
-        };
-        let scopes = file.scopes();
-        let front_end = view.front_end_findings();
-        let CheckedFile { findings, specification_count: specifications, holding_count, verdicts, .. } =
-            check(file.check_input(&scopes), &mut self.stencils.solver(), request, front_end);
-        CheckOutcome {
-            findings,
-            verdicts: SpecificationVerdicts { specification_count: specifications, holding_count, attached: verdicts },
-        }
+        let CheckedFile { findings, specification_count, holding_count, verdicts: attached, .. } =
+            self.stencils.check(&file, context, self.require, filter);
+        CheckOutcome { findings, verdicts: SpecificationVerdicts { specification_count, holding_count, attached } }
     }
 
-    /// Calls `action` on the specifications and computations of a file and on a solver, so that another analysis can use
-    /// them.
+    /// Calls `action` on the specifications and computations of a file and on a solver, so that another analysis can
+    /// use them.
     pub fn with_check_input<R>(
         &self,
         view: &FileView<'_>,

@@ -33,12 +33,8 @@ impl CommentEdit {
     pub(super) fn merge(&mut self, other: &CommentEdit) {
         self.removed_arrays.extend(&other.removed_arrays);
         // Several findings on one array may add the same specification.
-        let new = other
-            .added_specifications
-            .iter()
-            .filter(|text| !self.added_specifications.contains(text))
-            .cloned()
-            .collect::<Vec<_>>();
+        let mut new = other.added_specifications.clone();
+        new.retain(|text| !self.added_specifications.contains(text));
         self.added_specifications.extend(new);
         self.obsolete_keywords.extend(&other.obsolete_keywords);
         if self.region.is_none() {
@@ -63,12 +59,8 @@ pub(super) struct AttributedFinding {
 
 impl AttributedFinding {
     /// Creates a finding that concerns the given comments above the statement `anchor`, and proposes no edits yet.
-    pub(super) fn for_statement(
-        finding: Finding,
-        anchor: StatementId,
-        comments: impl IntoIterator<Item = usize>,
-    ) -> Self {
-        let edits = comments.into_iter().map(|number| (number, CommentEdit::default())).collect();
+    pub(super) fn for_statement(finding: Finding, anchor: StatementId, comments: &[usize]) -> Self {
+        let edits = comments.iter().map(|&number| (number, CommentEdit::default())).collect();
         AttributedFinding { finding, anchor: Some(anchor), array: None, edits }
     }
 

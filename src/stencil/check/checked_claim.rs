@@ -28,9 +28,8 @@ pub fn check_specification_claims<'s>(
 ) -> Vec<CheckedClaim<'s>> {
     let mut is_satisfied = |claim: Claim<'s>| {
         let Ok(access) = claim.access() else { return false };
-        let denoted_claim = claim::denote(input, claim);
-        denoted_claim
-            .is_ok_and(|denoted_claim| conformance::claim_violation(access.into(), &denoted_claim, solver).is_none())
+        let Ok(denoted) = claim::denote(input, claim) else { return false };
+        conformance::claim_violation(access.into(), &denoted, solver).is_none()
     };
     let check_variable = |variable| match locate_claim(input, number, attached, variable) {
         Ok(claim) => CheckedClaim { read: Some((claim.computation, claim.array.access)), holds: is_satisfied(claim) },

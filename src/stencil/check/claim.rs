@@ -30,6 +30,12 @@ pub(super) struct DenotedClaim<'s> {
     pub denotation: Denotation,
 }
 
+impl DenotedClaim<'_> {
+    pub(super) fn approximation(&self) -> Approximation {
+        self.claim.attached.specification.approximation
+    }
+}
+
 impl<'s> Claim<'s> {
     /// Returns the array reads that this claim is compared with, or the reason why they cannot be described. For an
     /// `atMost` claim, a dimension with an unknown index may be left unconstrained.
@@ -48,18 +54,12 @@ pub(super) struct ComputationArray<'s> {
 impl<'s> ComputationArray<'s> {
     /// Returns the key that identifies the array within its computation.
     pub(super) fn key(&self) -> &'s ArrayKey {
-        match self.access {
-            Ok(access) => &access.array,
-            Err(undescribed) => &undescribed.array,
-        }
+        self.access.map_or_else(|undescribed| &undescribed.array, |access| &access.array)
     }
 
     /// The array's name as spelt in the first read.
-    pub(super) fn spelling(&self) -> &str {
-        match self.access {
-            Ok(access) => &access.spelling,
-            Err(undescribed) => &undescribed.spelling,
-        }
+    pub(super) fn spelling(&self) -> &'s str {
+        self.access.map_or_else(|undescribed| &undescribed.spelling, |access| &access.spelling)
     }
 
     /// Returns the array's name in lower case. Two arrays of a computation may have the same name, if one is declared
@@ -79,18 +79,18 @@ pub(super) fn arrays(computation: &Computation) -> impl Iterator<Item = Computat
 ///
 /// The finding S002 or S005, if the region has an unknown variable or an invalid dimension.
 pub(super) fn denote<'s>(input: CheckInput<'s>, claim: Claim<'s>) -> Result<DenotedClaim<'s>, Box<Finding>> {
-    let (rank, default_axes) = match claim.access() {
+    let (rank, default_dimensions) = match claim.access() {
         Ok(access) => (access.default_dimensions.len(), access.default_dimensions.as_slice()),
         Err(undescribed) => (undescribed.classified.first().map_or(0, |read| read.coordinates.len()), &[][..]),
     };
-    match evaluate_region(input, claim.attached, rank, default_axes) {
-        Ok(meaning) => Ok(DenotedClaim { claim, denotation: meaning }),
+    match evaluate_region(input, claim.attached, rank, default_dimensions) {
+        Ok(denotation) => Ok(DenotedClaim { claim, denotation }),
         Err(error) => Err(Box::new(denote_finding(input.scopes.tree, &claim.attached.text, &error))),
     }
 }
 
-/// Evaluates the region of a specification for an array of the given rank. `default_axes` maps each array dimension to the
-/// dimension of the assignment's left side whose loop variable it uses by default.
+/// Evaluates the region of a specification for an array of the given rank. `default_dimensions` maps each array
+/// dimension to the dimension of the assignment's left side whose loop variable it uses by default.
 ///
 /// # Errors
 ///
@@ -99,12 +99,9 @@ pub(super) fn evaluate_region(
     input: CheckInput<'_>,
     attached: &AttachedSpecification,
     rank: usize,
-    default_axes: &[Option<usize>],
+    default_dimensions: &[Option<usize>],
 ) -> Result<Denotation, DenoteError> {
-    let meaning =
-        input.scopes.denote(&attached.specification.region, rank, default_axes, attached.unit, attached.order)?;
-    Ok(match input.paper {
-        true => Denotation { union: to_paper_model(&meaning.union), ..meaning },
-        false => meaning,
-    })
+    let AttachedSpecification { specification, unit, order, .. } = attached;
+    let denotation = input.scopes.denote(&specification.region, rank, default_dimensions, *unit, *order)?;
+    Ok(if input.paper { Denotation { union: to_paper_model(&denotation.union), ..denotation } } else { denotation })
 }

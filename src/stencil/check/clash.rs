@@ -5,7 +5,7 @@ use camfort_solve::{Answer, Comparison, Solver, compare};
 
 use super::claim::DenotedClaim;
 use super::input::CheckInput;
-use crate::attach::{finding, span_of, whole_span};
+use crate::attach::{finding, name_span, whole_span};
 use crate::rules;
 use crate::spec::Approximation;
 
@@ -25,7 +25,7 @@ pub(super) fn find_clash(
         };
         let tree = input.scopes.tree;
         let variable = claim.claim.variable;
-        let span = span_of(&claim.claim.attached.text, variable.offset, variable.text.len());
+        let span = name_span(&claim.claim.attached.text, variable);
         let mut finding = finding(tree, rule, span, format!("'{}' {message}", variable.text));
         let location = Location::from_span(&tree.source.texts, whole_span(&earlier_claim.claim.attached.text));
         finding.marks.push(Mark { location, label: "first specified here".to_owned(), is_primary: false });
@@ -40,21 +40,21 @@ enum Clash {
 
 fn clash_between(first: &DenotedClaim<'_>, second: &DenotedClaim<'_>, solver: &mut dyn Solver) -> Option<Clash> {
     use Approximation::{AtLeast, AtMost, Exact};
-    let (first_specification, two) = (&first.claim.attached.specification, &second.claim.attached.specification);
-    if first_specification.kind != two.kind {
+    let (earlier, later) = (&first.claim.attached.specification, &second.claim.attached.specification);
+    if earlier.kind != later.kind {
         return Some(Clash::Contradiction("is specified as a stencil and as an access"));
     }
-    if first_specification.read_once != two.read_once {
+    if earlier.read_once != later.read_once {
         return Some(Clash::Contradiction("is specified with and without 'readOnce'"));
     }
     let (left, right) = (first.denotation.union.to_index(), second.denotation.union.to_index());
-    let (smaller, larger) = match (first_specification.approximation, two.approximation) {
+    let (smaller, larger) = match (earlier.approximation, later.approximation) {
         (Exact, Exact) | (AtLeast, AtLeast) | (AtMost, AtMost) => {
             return match compare(solver, &left, &right) {
                 Comparison::Same => Some(Clash::Repetition),
                 Comparison::Undecided(_) => None,
                 // Two bounds on the same side can both hold.
-                _ if first_specification.approximation != Exact => None,
+                _ if earlier.approximation != Exact => None,
                 _ => Some(Clash::Contradiction("is specified twice, in different ways")),
             };
         }

@@ -38,12 +38,8 @@ pub(super) fn comment_findings(input: CheckInput<'_>) -> Vec<AttributedFinding> 
     let regions = attached.map(|attached| (&attached.specification.region, attached.unit, attached.order));
     for declared in input.scopes.unused_variables(regions) {
         let message = format!("Region variable '{}' is never used", declared.declaration.name.text);
-        findings.push(AttributedFinding::unattached(finding(
-            tree,
-            &rules::UNUSED_REGION_VARIABLE,
-            declared.name_span(),
-            message,
-        )));
+        let unused = finding(tree, &rules::UNUSED_REGION_VARIABLE, declared.name_span(), message);
+        findings.push(AttributedFinding::unattached(unused));
     }
     findings
 }
@@ -82,15 +78,15 @@ pub(super) fn overlong_finding(input: CheckInput<'_>, claim: &DenotedClaim<'_>) 
     Some((finding(input.scopes.tree, &rules::OVERLONG_SPECIFICATION, span, message), region))
 }
 
-/// Returns an S020 finding for each computation that lacks a required specification. `earlier_findings` holds the findings so
-/// far, so that fixes can avoid the comments that those findings edit.
+/// Returns an S020 finding for each computation that lacks a required specification. `earlier_findings` holds the
+/// findings so far, so that fixes can avoid the comments that those findings edit.
 pub(super) fn missing_specification_findings(
     input: CheckInput<'_>,
     covered: &CoveredArrays,
     require: Require,
     earlier_findings: &[AttributedFinding],
 ) -> Vec<AttributedFinding> {
-    let in_question = earlier_findings.iter().flat_map(|finding| finding.edits.keys().copied()).collect();
+    let edited_comments = earlier_findings.iter().flat_map(|finding| finding.edits.keys().copied()).collect();
     let mut findings = Vec::new();
     let is_required = |specification: &&InferredSpecification| match require {
         Require::Nothing => false,
@@ -108,18 +104,17 @@ pub(super) fn missing_specification_findings(
         }
         let is_covered = |name: &str| covered.is_some_and(|covered| covered.contains(&name.to_ascii_lowercase()));
         let mut names: Vec<String> = Vec::new();
-        for name in required.iter().flat_map(|specification| &specification.variables).filter(|name| !is_covered(name))
-        {
+        for name in required.iter().flat_map(|specification| &specification.variables) {
             let quoted = format!("'{name}'");
-            if !names.contains(&quoted) {
+            if !is_covered(name) && !names.contains(&quoted) {
                 names.push(quoted);
             }
         }
         let message = format!("No specification for {}", names.join(", "));
         let mut finding = finding(input.scopes.tree, &rules::MISSING_SPECIFICATION, computation.span, message);
         finding.notes.extend(texts.iter().cloned().map(Note::Inferred));
-        let mut missing = AttributedFinding::for_statement(finding, computation.statement, []);
-        match last_of_inferred_group(input, computation.insertion_statement, &in_question) {
+        let mut missing = AttributedFinding::for_statement(finding, computation.statement, &[]);
+        match last_of_inferred_group(input, computation.insertion_statement, &edited_comments) {
             Some(number) => missing.edits.entry(number).or_default().added_specifications = texts,
             None => missing.finding.fix = fix::insertion_fix(input, computation, &texts),
         }

@@ -66,12 +66,10 @@ pub(super) enum Violation {
 impl Violation {
     /// Returns whether changing the array references in the code could remove the violation.
     pub(super) fn is_fixable_in_code(&self) -> bool {
+        use Violation::*;
         match self {
-            Violation::Direction { .. }
-            | Violation::RepeatedRead
-            | Violation::Region { .. }
-            | Violation::FixedIndex { .. } => true,
-            Violation::Kind | Violation::Undecided(_) | Violation::MissingReadOnce => false,
+            Direction { .. } | RepeatedRead | Region { .. } | FixedIndex { .. } => true,
+            Kind | Undecided(_) | MissingReadOnce => false,
         }
     }
 
@@ -96,14 +94,8 @@ pub(super) fn first_violation(
     claims: &[DenotedClaim<'_>],
     solver: &mut dyn Solver,
 ) -> Option<(Violation, usize)> {
-    let mut worst: Option<(Violation, usize)> = None;
-    for (index, claim) in claims.iter().enumerate() {
-        let Some(violation) = claim_violation(reads, claim, solver) else { continue };
-        if worst.as_ref().is_none_or(|(worst_violation, _)| violation.priority() < worst_violation.priority()) {
-            worst = Some((violation, index));
-        }
-    }
-    worst
+    let violation = |(index, claim)| Some((claim_violation(reads, claim, solver)?, index));
+    claims.iter().enumerate().filter_map(violation).min_by_key(|(violation, _)| violation.priority())
 }
 
 /// Returns how an array's reads violate one claim, or `None` if the claim holds.
@@ -133,16 +125,13 @@ pub(super) fn specification_violation(
     if specification.read_once && !array_reads.read_once {
         return Some(Violation::RepeatedRead);
     }
-    let violation = match find_difference(&sets, specification.approximation, solver) {
+    match find_difference(&sets, specification.approximation, solver) {
         Some(Violation::Region { not_allowed, not_read })
             if sets.has_fixed_index()
                 && find_difference(&sets.with_fixed_merged(), specification.approximation, solver).is_none() =>
         {
             Some(Violation::FixedIndex { not_allowed, not_read })
         }
-        violation => violation,
-    };
-    match violation {
         None if !specification.read_once && array_reads.read_once => Some(Violation::MissingReadOnce),
         violation => violation,
     }

@@ -12,19 +12,18 @@ use super::input::CheckInput;
 use crate::computations::{ArrayAccess, Computation, Reason, UndescribedArray};
 use crate::spec::SpelledName;
 
-/// Returns a sentence about a name of unknown meaning in the reads of an array, if there is such a name. `is_kind_violation` is
-/// set if the violation is a `stencil` specified as an `access` or the reverse; the assignment's left side is then
-/// searched too.
+/// Returns a sentence about a name of unknown meaning in the reads of an array, if there is such a name.
+/// `is_kind_violation` is set if the violation is a `stencil` specified as an `access` or the reverse; the assignment's
+/// left side is then searched too.
 pub(super) fn doubt_about_reads(
     input: CheckInput<'_>,
     claim: &Claim<'_>,
     access: &ArrayAccess,
     is_kind_violation: bool,
 ) -> Option<String> {
-    let in_reads = access.reads.iter().find_map(|read| {
-        let is_in_read = |span: Span| read.span.encloses(span);
-        find_doubt(input, claim.computation, read.statement, is_in_read)
-    });
+    let mut reads = access.reads.iter();
+    let in_reads =
+        reads.find_map(|read| find_doubt(input, claim.computation, read.statement, |span| read.span.encloses(span)));
     // A left side with subscripts is an array whatever its declaration.
     let is_bare = |target: &&Reference| target.parts.iter().all(|part| part.lists.is_empty());
     let on_left = || {
@@ -45,9 +44,8 @@ pub(super) fn doubt_about_undescribed(
     // The reference to a procedure encloses the array that is passed to it.
     let is_blamed = |span: Span| blamed_span.encloses(span) || span.encloses(blamed_span);
     let statements = &input.scopes.tree.statements;
-    let mut enclosing_statements =
-        statements.iter_enumerated().filter(|(_, statement)| statement.span.encloses(blamed_span));
-    let mut in_blamed_code = || enclosing_statements.find_map(|(id, _)| find_doubt(input, computation, id, is_blamed));
+    let mut enclosing = statements.iter_enumerated().filter(|(_, statement)| statement.span.encloses(blamed_span));
+    let mut in_blamed_code = || enclosing.find_map(|(id, _)| find_doubt(input, computation, id, is_blamed));
     let may_be_of_bounds = matches!(undescribed.reason, Reason::NonNeighbourIndex | Reason::SymbolicOffset);
     let on_left = || reference_doubt(input, computation.statement, left_side(input, computation)?);
     in_blamed_code().or_else(|| may_be_of_bounds.then(on_left).flatten()).map(doubt_text)
@@ -64,9 +62,7 @@ pub(super) fn doubt_about_unread(
     let unknown = computation.into_iter().flat_map(arrays).filter_map(|array| array.access.err());
     let mut unknown =
         unknown.filter(|undescribed| matches!(undescribed.reason, Reason::UndeclaredArray | Reason::ProcedureInFlow));
-    let in_flow = computation.and_then(|computation| {
-        unknown.find_map(|undescribed| doubt_about_undescribed(input, computation, undescribed))
-    });
+    let in_flow = unknown.find_map(|undescribed| doubt_about_undescribed(input, computation?, undescribed));
     let key = variable.key();
     let names = &input.scopes.tree.names;
     let is_named = |reference: &Reference| {
@@ -74,10 +70,8 @@ pub(super) fn doubt_about_unread(
         key.split('%').all(|name| parts.any(|part| part == name))
     };
     in_flow.or_else(|| {
-        references(input, statement).into_iter().find_map(|(reference, _)| {
-            let unknown_name = is_named(reference).then(|| reference_doubt(input, statement, reference)).flatten();
-            unknown_name.map(doubt_text)
-        })
+        let mut named = references(input, statement).into_iter().filter(|(reference, _)| is_named(reference));
+        named.find_map(|(reference, _)| reference_doubt(input, statement, reference)).map(doubt_text)
     })
 }
 
@@ -97,8 +91,8 @@ fn left_side<'s>(input: CheckInput<'s>, computation: &Computation) -> Option<&'s
     assignment_of(&input.scopes.tree.statements[computation.statement].kind).map(|(target, ..)| target)
 }
 
-/// Finds the first reference in a statement whose meaning is unknown. Only references whose span `is_candidate` accepts are
-/// considered.
+/// Finds the first reference in a statement whose meaning is unknown. Only references whose span `is_candidate` accepts
+/// are considered.
 fn find_doubt(
     input: CheckInput<'_>,
     computation: &Computation,
@@ -106,14 +100,13 @@ fn find_doubt(
     is_candidate: impl Fn(Span) -> bool,
 ) -> Option<UnknownReason> {
     // A loop variable is an integer whatever its declaration.
-    let is_counted = |reference: &Reference| {
+    let is_loop_variable = |reference: &Reference| {
         let symbol = reference.as_name().and_then(|name| input.scopes.resolved.symbol_at(statement, name.name));
         computation.loops.iter().any(|&(loop_variable, _)| Some(loop_variable) == symbol)
     };
-    let mut references = references(input, statement)
-        .into_iter()
-        .filter(|(reference, span)| is_candidate(*span) && !is_counted(reference));
-    references.find_map(|(reference, _)| reference_doubt(input, statement, reference))
+    let references = references(input, statement).into_iter();
+    let mut candidates = references.filter(|(reference, span)| is_candidate(*span) && !is_loop_variable(reference));
+    candidates.find_map(|(reference, _)| reference_doubt(input, statement, reference))
 }
 
 fn reference_doubt(input: CheckInput<'_>, statement: StatementId, reference: &Reference) -> Option<UnknownReason> {

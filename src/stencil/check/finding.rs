@@ -10,7 +10,7 @@ use super::conformance::Violation;
 use super::input::CheckInput;
 use super::sets::{self, ComparedSets};
 use super::{doubt, notation};
-use crate::attach::{AttachedSpecification, finding, span_of, whole_span};
+use crate::attach::{AttachedSpecification, finding, name_span, whole_span};
 use crate::computations::{
     ArrayAccess, Axis, Computation, ConstantNames, LeftSide, Offsets, RelativeRead, UndescribedArray,
 };
@@ -54,14 +54,9 @@ pub(super) fn violation_finding(
     let specification = &claim.claim.attached.specification;
     let (rule, message): (&'static Rule, String) = match violation {
         Violation::Kind => {
-            let (actual_kind, specified_kind) = (access.kind, specification.kind);
-            (
-                &rules::KIND_DIFFERS,
-                format!(
-                    "The computation is {}, but the specification of '{name}' says {specified_kind}",
-                    kind_with_article(actual_kind)
-                ),
-            )
+            let (actual, specified) = (kind_with_article(access.kind), specification.kind);
+            let message = format!("The computation is {actual}, but the specification of '{name}' says {specified}");
+            (&rules::KIND_DIFFERS, message)
         }
         Violation::RepeatedRead => {
             (&rules::REPEATED_READ, format!("The same element of '{name}' is read more than once"))
@@ -83,7 +78,7 @@ pub(super) fn violation_finding(
             format!("No read of '{name}' is repeated, but the specification does not say 'readOnce'"),
         ),
     };
-    let mut finding = computation_finding(input, claim.claim.computation, rule, message);
+    let mut finding = root_finding(input, claim.claim.computation, rule, message);
     match violation {
         Violation::Region { not_allowed, not_read } | Violation::FixedIndex { not_allowed, not_read } => {
             explain_region(input, &mut finding, claim, access, not_allowed.as_deref(), not_read.as_deref());
@@ -106,21 +101,16 @@ pub(super) fn violation_finding(
     finding
 }
 
-/// Returns a finding on the assignment of a computation.
-fn computation_finding(
-    input: CheckInput<'_>,
-    computation: &Computation,
-    rule: &'static Rule,
-    message: String,
-) -> Finding {
+/// Returns a finding on the root assignment of a computation.
+fn root_finding(input: CheckInput<'_>, computation: &Computation, rule: &'static Rule, message: String) -> Finding {
     finding(input.scopes.tree, rule, input.statement_span(computation.statement), message)
 }
 
 /// Returns "a stencil" or "an access", for use in a message.
-fn kind_with_article(kind: ComputationKind) -> String {
+fn kind_with_article(kind: ComputationKind) -> &'static str {
     match kind {
-        ComputationKind::Stencil => format!("a {kind}"),
-        ComputationKind::Access => format!("an {kind}"),
+        ComputationKind::Stencil => "a stencil",
+        ComputationKind::Access => "an access",
     }
 }
 
@@ -159,7 +149,7 @@ fn explain_region(
         claim.denotation.names.iter().map(|(&(dimension, code), name)| ((dimension - 1, code), name.as_str().into()));
     let names: ConstantNames = specified.chain(access.constant_names.clone()).collect();
     let set = notation::union_text(&sets.specified, &names);
-    let verb = match claim.claim.attached.specification.approximation {
+    let verb = match claim.approximation() {
         Approximation::AtLeast => "requires",
         Approximation::Exact if not_allowed.is_none() => "requires",
         Approximation::Exact | Approximation::AtMost => "allows",
@@ -211,13 +201,13 @@ fn explain_direction(
     let words_for = |direction: Direction| direction_text(input, left, access, dimension, direction);
     let direction_of = |read: &RelativeRead| DecodedIndex::decode(read.offsets[dimension]?).direction();
     let directed_reads = access.reads.iter().filter_map(|read| Some((read, direction_of(read)?)));
-    let mut offending_reads: Vec<_> =
+    let mut offending: Vec<_> =
         directed_reads.clone().filter(|(_, direction)| !specified.contains(direction)).collect();
-    if offending_reads.is_empty() {
-        offending_reads.extend(directed_reads);
+    if offending.is_empty() {
+        offending.extend(directed_reads);
     }
     let number = dimension + 1;
-    for (read, direction) in offending_reads.iter().take(MAX_MARKED_REFERENCES) {
+    for (read, direction) in offending.iter().take(MAX_MARKED_REFERENCES) {
         let label = format!("dimension {number} runs over {}", words_for(*direction));
         mark(input, finding, subscript_span(access, read, dimension), &label, true);
     }
@@ -234,27 +224,21 @@ fn direction_text(
     dimension: usize,
     direction: Direction,
 ) -> String {
-    let left_axis = |dimension: usize| left.subscripts.get(dimension - 1).copied().flatten();
     let left_dimension = match direction {
         Direction::Free => return "a variable that is not on the left side (free)".to_owned(),
         Direction::Along(axis_number) => Some(axis_number),
         Direction::Usual => access.default_dimensions.get(dimension).copied().flatten(),
     };
+    let Some(number) = left_dimension else { return "the next variable of the left side in order".to_owned() };
     let origin = notation::origin(left, access, dimension, direction).and_then(|origin| origin.text());
-    if let (Some(axis_number), Some(origin)) = (left_dimension, origin) {
-        return format!("'{origin}', as dimension {axis_number} of the left side does");
-    }
-    match left_dimension.and_then(|axis_number| Some((axis_number, left_axis(axis_number)?))) {
-        Some((axis_number, axis @ Axis::Variable(_))) => {
-            let variable = notation::axis_offset_text(input, axis, left.written.as_ref().map(|target| target.span), 0);
-            format!("'{variable}', as dimension {axis_number} of the left side does")
+    let variable = match (origin, left.axis(number)) {
+        (Some(origin), _) => origin,
+        (None, Some(axis @ Axis::Variable(_))) => {
+            notation::axis_offset_text(input, axis, left.written.as_ref().map(|target| target.span), 0)
         }
-        Some((axis_number, Axis::Section(_))) => format!("the range of dimension {axis_number} of the left side"),
-        None => match left_dimension {
-            Some(axis_number) => format!("the range of dimension {axis_number} of the left side"),
-            None => "the next variable of the left side in order".to_owned(),
-        },
-    }
+        (None, Some(Axis::Section(_)) | None) => return format!("the range of dimension {number} of the left side"),
+    };
+    format!("'{variable}', as dimension {number} of the left side does")
 }
 
 /// Returns the span of a read's subscript in a dimension, or of the whole reference if the subscript is implicit.
@@ -265,30 +249,25 @@ fn subscript_span(access: &ArrayAccess, read: &RelativeRead, dimension: usize) -
 
 fn mark_not_allowed(input: CheckInput<'_>, finding: &mut Finding, claim: &DenotedClaim<'_>, access: &ArrayAccess) {
     let sets = ComparedSets::new(&access.reads, &claim.denotation.union);
-    let offending_reads: Vec<(&RelativeRead, &Offsets)> =
+    let offending: Vec<(&RelativeRead, &Offsets)> =
         sets.reads_outside().into_iter().map(|index| (&access.reads[index], &sets.reads[index])).collect();
-    for (read, offsets) in offending_reads.iter().take(MAX_MARKED_REFERENCES) {
-        let label = format!(
-            "reads {}, which the specification does not allow",
-            notation::read_text(&access.constant_names, offsets)
-        );
-        mark(input, finding, read.span, &label, true);
+    for (read, offsets) in offending.iter().take(MAX_MARKED_REFERENCES) {
+        let text = notation::read_text(&access.constant_names, offsets);
+        mark(input, finding, read.span, &format!("reads {text}, which the specification does not allow"), true);
     }
-    if offending_reads.len() > MAX_MARKED_REFERENCES {
-        finding.add_remark(format!(
-            "{} more reads also violate the specification",
-            offending_reads.len() - MAX_MARKED_REFERENCES
-        ));
+    if offending.len() > MAX_MARKED_REFERENCES {
+        let count = offending.len() - MAX_MARKED_REFERENCES;
+        finding.add_remark(format!("{count} more reads also violate the specification"));
     }
     // A dimension without an induction variable allows every offset, which is more than a constant in it does.
     let constrains = |offsets: &Offsets| {
         claim.denotation.union.schemes().iter().any(|scheme| {
-            let pairs = scheme.components.iter().zip(offsets);
-            pairs.into_iter().any(|(component, offset)| offset.is_none() && !component.is_unconstrained())
+            let mut pairs = scheme.components.iter().zip(offsets);
+            pairs.any(|(component, offset)| offset.is_none() && !component.is_unconstrained())
         })
     };
-    if offending_reads.iter().any(|(_, offsets)| constrains(offsets)) {
-        finding.add_remark("A subscript without a loop variable is treated as if it could have any offset".to_owned());
+    if offending.iter().any(|(_, offsets)| constrains(offsets)) {
+        finding.add_remark("A subscript without a loop variable is treated as if it could have any offset");
     }
 }
 
@@ -302,11 +281,11 @@ fn mark_repeated(input: CheckInput<'_>, finding: &mut Finding, access: &ArrayAcc
     }
 }
 
-/// Builds the S018 finding for a claim that cannot be checked. `explanation` describes the name of unknown meaning on which
-/// the verdict depends.
+/// Builds the S018 finding for a claim that cannot be checked. `explanation` describes the name of unknown meaning on
+/// which the verdict depends.
 pub(super) fn not_checked_finding(input: CheckInput<'_>, claim: &Claim<'_>, explanation: &str) -> Finding {
     let message = format!("The specification of '{}' is not checked: {explanation}", claim.variable.text);
-    let mut finding = computation_finding(input, claim.computation, &rules::NOT_CHECKED, message);
+    let mut finding = root_finding(input, claim.computation, &rules::NOT_CHECKED, message);
     mark_specification(input, &mut finding, claim, "cannot be verified");
     finding
 }
@@ -322,12 +301,9 @@ pub(super) fn not_specifiable_finding(
         mark(input, &mut finding, undescribed.span, undescribed.reason.name(), true);
         return finding;
     }
-    let message = format!(
-        "No specification can describe the reads of '{}': {}",
-        claim.variable.text,
-        undescribed.reason.explanation()
-    );
-    let mut finding = computation_finding(input, claim.computation, &rules::NOT_SPECIFIABLE, message);
+    let (name, explanation) = (&claim.variable.text, undescribed.reason.explanation());
+    let message = format!("No specification can describe the reads of '{name}': {explanation}");
+    let mut finding = root_finding(input, claim.computation, &rules::NOT_SPECIFIABLE, message);
     mark(input, &mut finding, undescribed.span, undescribed.reason.name(), true);
     mark_specification(input, &mut finding, &claim, "cannot be verified");
     finding
@@ -350,14 +326,8 @@ pub(super) fn not_read_finding(
         }
     };
     let mut finding = finding(tree, rule, input.statement_span(attached.statement), message);
-    let span = span_of(&attached.text, variable.offset, variable.text.len());
-    mark(
-        input,
-        &mut finding,
-        span,
-        if explanation.is_some() { "cannot be verified" } else { "not read by the next statement" },
-        false,
-    );
+    let label = if explanation.is_some() { "cannot be verified" } else { "not read by the next statement" };
+    mark(input, &mut finding, name_span(&attached.text, variable), label, false);
     if let Some(computation) = computation {
         let read: Vec<String> = arrays(computation).map(|array| format!("'{}'", array.spelling())).collect();
         finding.add_remark(match read.as_slice() {

@@ -44,9 +44,10 @@ pub(super) fn attach_fixes(input: CheckInput<'_>, findings: &mut [AttributedFind
             let mut changes: BTreeSet<&LineChange> = BTreeSet::new();
             for number in edits.keys() {
                 let Some(group) = groups.get(&attached[*number].statement) else { continue };
-                match group.is_joined {
-                    true => changes.extend(group.changes.values()),
-                    false => changes.extend(group.changes.get(number)),
+                if group.is_joined {
+                    changes.extend(group.changes.values());
+                } else {
+                    changes.extend(group.changes.get(number));
                 }
             }
             changes.into_iter().cloned().collect()

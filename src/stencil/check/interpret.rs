@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use camfort_math::region::{Component, DecodedIndex};
 use camfort_syntax::StatementId;
 
-use super::claim::{arrays, evaluate_region};
+use super::claim::{Claim, arrays, evaluate_region};
 use super::input::CheckInput;
 use super::locate::locate_claim;
 use crate::attach::AttachedSpecification;
@@ -18,14 +18,11 @@ pub(crate) type Descriptions = BTreeMap<(StatementId, usize), Result<ArrayAccess
 pub(crate) fn describe_as_specified(input: CheckInput<'_>) -> Descriptions {
     let mut groups: BTreeMap<(StatementId, usize), (&Computation, Vec<&AttachedSpecification>)> = BTreeMap::new();
     for (number, attached) in input.specifications.attached.iter().enumerate() {
-        for claim in
-            attached.specification.variables.iter().flat_map(|name| locate_claim(input, number, attached, name))
-        {
-            let array_index = arrays(claim.computation).position(|array| array.key() == claim.array.key());
-            if let Some(array_index) = array_index.filter(|index| claim.computation.interpretations.contains_key(index))
-            {
-                let group = groups.entry((claim.computation.statement, array_index));
-                group.or_insert((claim.computation, Vec::new())).1.push(attached);
+        for name in &attached.specification.variables {
+            let Ok(Claim { computation, array, .. }) = locate_claim(input, number, attached, name) else { continue };
+            let index = arrays(computation).position(|candidate| candidate.key() == array.key());
+            if let Some(index) = index.filter(|index| computation.interpretations.contains_key(index)) {
+                groups.entry((computation.statement, index)).or_insert((computation, Vec::new())).1.push(attached);
             }
         }
     }
@@ -49,9 +46,8 @@ pub(super) fn interpretations(
 ) -> Vec<Interpretation> {
     let mut chosen = vec![Interpretation::default(); rank];
     for region in claims.iter().flat_map(|attached| evaluate_region(input, attached, rank, &[])) {
-        for (dimension, component) in
-            region.union.schemes().iter().flat_map(|scheme| scheme.components.iter().enumerate())
-        {
+        let components = region.union.schemes().iter().flat_map(|scheme| scheme.components.iter().enumerate());
+        for (dimension, component) in components {
             if let Component::Within(interval) = component {
                 chosen[dimension].uses_offsets |= interval.direction().is_some();
                 chosen[dimension].uses_names |= matches!(interval.fixed_index(), Some(DecodedIndex::Named(_)));

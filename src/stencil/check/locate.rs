@@ -8,7 +8,7 @@ use camfort_syntax::StatementId;
 use super::claim::{Claim, ComputationArray, arrays};
 use super::finding::not_read_finding;
 use super::input::CheckInput;
-use crate::attach::{AttachedSpecification, finding, span_of};
+use crate::attach::{AttachedSpecification, finding, name_span};
 use crate::computations::Computation;
 use crate::rules;
 use crate::spec::SpelledName;
@@ -53,9 +53,8 @@ fn locate_in_assignment<'s>(
 /// Returns the array computation for an assignment, or `None` if the assignment is not a computation root and has no
 /// specification.
 pub(super) fn computation_of(input: CheckInput<'_>, statement: StatementId) -> Option<&Computation> {
-    let computations = input.computations;
-    let index = computations.binary_search_by_key(&statement, |computation| computation.statement).ok()?;
-    computations.get(index)
+    let index = input.computations.binary_search_by_key(&statement, |computation| computation.statement).ok()?;
+    input.computations.get(index)
 }
 
 /// Finds the array that a specification names, if the specification is above a DO, FORALL or WHERE construct. Exactly
@@ -74,9 +73,8 @@ fn locate_in_construct<'s>(
         .take_while(|computation| computation.statement <= last)
         .filter(|computation| computation.is_root)
         .flat_map(|computation| {
-            matching_arrays(input, computation, attached.statement, variable)
-                .into_iter()
-                .map(move |array| (computation, array))
+            let matching = matching_arrays(input, computation, attached.statement, variable);
+            matching.into_iter().map(move |array| (computation, array))
         })
         .collect();
     // A specification above a loop describes the computation that varies with the loop, if there is one.
@@ -106,8 +104,7 @@ fn unattached_finding(
     variable: &SpelledName,
     message: String,
 ) -> Box<Finding> {
-    let span = span_of(&attached.text, variable.offset, variable.text.len());
-    Box::new(finding(input.scopes.tree, &rules::UNATTACHED_SPECIFICATION, span, message))
+    Box::new(finding(input.scopes.tree, &rules::UNATTACHED_SPECIFICATION, name_span(&attached.text, variable), message))
 }
 
 /// Returns the arrays that a name in a specification can refer to. An array with exactly this designator, such as
@@ -121,7 +118,7 @@ fn matching_arrays<'s>(
 ) -> Vec<ComputationArray<'s>> {
     let name = variable.key();
     let exact_matches: Vec<ComputationArray<'s>> = arrays(computation).filter(|array| array.name() == name).collect();
-    let is_seen = |array: &&ComputationArray<'s>| {
+    let is_in_scope = |array: &&ComputationArray<'s>| {
         let symbol = array.key().symbol;
         let resolved = input.scopes.resolved;
         resolved.symbol_at(above, resolved.symbol(symbol).name) == Some(symbol)
@@ -136,7 +133,7 @@ fn matching_arrays<'s>(
             arrays(computation).filter(is_partial_match).collect()
         }
         [_] => exact_matches,
-        candidates => candidates.iter().find(is_seen).map_or(exact_matches.clone(), |array| vec![*array]),
+        candidates => candidates.iter().find(is_in_scope).map_or(exact_matches.clone(), |array| vec![*array]),
     }
 }
 

@@ -81,7 +81,7 @@ pub fn check(
                 Err(finding) => {
                     failed_specifications.insert(number);
                     checker.record_missing(attached, variable, &finding);
-                    checker.findings.push(AttributedFinding::for_statement(*finding, attached.statement, [number]));
+                    checker.findings.push(AttributedFinding::for_statement(*finding, attached.statement, &[number]));
                 }
             }
         }
@@ -104,10 +104,8 @@ pub fn check(
     let findings = apply_suppressions(input, findings, request);
     let attached = input.specifications.attached.len();
     let verdicts = input.specifications.attached.iter().enumerate().map(|(number, attached)| {
-        (
-            Location::from_span(&input.scopes.tree.source.texts, whole_span(&attached.text)),
-            !failed_specifications.contains(&number),
-        )
+        let location = Location::from_span(&input.scopes.tree.source.texts, whole_span(&attached.text));
+        (location, !failed_specifications.contains(&number))
     });
     CheckedFile {
         violated_rules: violated_rules(input, &findings),
@@ -134,13 +132,13 @@ fn add_hints<'s, 'j>(
         LazyCell::new(|| ConfirmedReads::new(input, checked.clone().filter(|checked| !has_findings(checked))));
     let repairs = |checked| Repairs::new(input, checked, &conventions, &confirmed);
     let statement_repairs: Vec<Repairs<'_, '_>> = checked.clone().filter(has_findings).map(repairs).collect();
-    let cleared = repair::repair_counts(&statement_repairs);
+    let repair_counts = repair::repair_counts(&statement_repairs);
     for repairs in &statement_repairs {
-        let hints = repairs.likeliest(&cleared);
+        let hints = repairs.likeliest(&repair_counts);
         for number in repairs.finding_indices() {
             let finding = &mut findings[number].finding;
             repair::attach_hints(input, &hints, finding);
-            finding.has_other_repairs = matches!(hints[..], [hint] if !repairs.is_only_repair(hint, &cleared));
+            finding.has_other_repairs = matches!(hints[..], [hint] if !repairs.is_only_repair(hint, &repair_counts));
         }
     }
 }
@@ -165,9 +163,9 @@ fn apply_suppressions(
 }
 
 /// Returns the rules for which an error was found in the input file.
-fn violated_rules(input: CheckInput<'_>, attributed_findings: &[AttributedFinding]) -> BTreeSet<&'static Rule> {
+fn violated_rules(input: CheckInput<'_>, findings: &[AttributedFinding]) -> BTreeSet<&'static Rule> {
     let input_path = &input.scopes.tree.source.texts.root().path;
-    let findings = attributed_findings.iter().map(|entry| &entry.finding);
+    let findings = findings.iter().map(|entry| &entry.finding);
     let errors = findings.filter(|finding| finding.rule.level == Level::Error && finding.location.path == *input_path);
     errors.map(|finding| finding.rule).collect()
 }
@@ -176,27 +174,22 @@ fn violated_rules(input: CheckInput<'_>, attributed_findings: &[AttributedFindin
 /// findings.
 fn findings_to_report(
     input: CheckInput<'_>,
-    mut attributed_findings: Vec<AttributedFinding>,
+    mut findings: Vec<AttributedFinding>,
     request: CheckRequest<'_>,
 ) -> Vec<Finding> {
-    attributed_findings.retain(|AttributedFinding { finding, .. }| {
-        request.levels.level(finding.rule, &finding.location.path) != Level::Off
-    });
+    findings.retain(|entry| request.levels.level(entry.finding.rule, &entry.finding.location.path) != Level::Off);
     if let Some(filter) = request.filter {
-        attributed_findings.retain(|entry| {
-            let is_wanted =
-                |(statement, name): &(StatementId, String)| filter(&input.statement_location(*statement), name);
-            entry.array.as_ref().is_some_and(is_wanted)
-        });
+        let is_wanted = |(statement, name): &(StatementId, String)| filter(&input.statement_location(*statement), name);
+        findings.retain(|entry| entry.array.as_ref().is_some_and(is_wanted));
     }
-    fix::attach_fixes(input, &mut attributed_findings);
+    fix::attach_fixes(input, &mut findings);
     let with_subject = |AttributedFinding { mut finding, array, .. }| {
         if let Some((_, name)) = &array {
             finding.add_subject(name);
         }
         finding
     };
-    let mut findings: Vec<Finding> = attributed_findings.into_iter().map(with_subject).collect();
+    let mut findings: Vec<Finding> = findings.into_iter().map(with_subject).collect();
     sort_findings(&mut findings);
     findings
 }
@@ -236,11 +229,12 @@ impl<'s> Checker<'s, '_> {
     /// Records that a specified array is not read, so that a repair hint can be searched for later. The caller must
     /// append `finding` to the findings immediately afterwards.
     fn record_missing(&mut self, attached: &'s AttachedSpecification, variable: &'s SpelledName, finding: &Finding) {
-        let computation = locate::computation_of(self.input, attached.statement);
-        if let (Some(computation), true) = (computation, finding.rule == &rules::ARRAY_NOT_READ) {
+        if finding.rule == &rules::ARRAY_NOT_READ
+            && let Some(computation) = locate::computation_of(self.input, attached.statement)
+        {
             let finding = Some(self.findings.len());
             let group = CheckedGroup { array: None, name: &variable.text, claims: vec![attached], finding };
-            self.verify_group(computation, group);
+            self.record_group(computation, group);
         }
     }
 
@@ -248,20 +242,16 @@ impl<'s> Checker<'s, '_> {
     /// is whether the most recent finding concerns these claims.
     fn record_checked(&mut self, claims: &[Claim<'s>], has_finding: bool) {
         let Some(first) = claims.first() else { return };
-        let array = first.computation.arrays.iter().position(|array| match array {
-            Ok(access) => access.array == *first.array.key(),
-            Err(undescribed) => undescribed.array == *first.array.key(),
-        });
         let group = CheckedGroup {
-            array,
+            array: claim::arrays(first.computation).position(|array| array.key() == first.array.key()),
             name: &first.variable.text,
             claims: claims.iter().map(|claim| claim.attached).collect(),
             finding: if has_finding { self.findings.len().checked_sub(1) } else { None },
         };
-        self.verify_group(first.computation, group);
+        self.record_group(first.computation, group);
     }
 
-    fn verify_group(&mut self, computation: &'s Computation, group: CheckedGroup<'s>) {
+    fn record_group(&mut self, computation: &'s Computation, group: CheckedGroup<'s>) {
         let fresh = CheckedStatement { computation, groups: Vec::new() };
         self.checked_statements.entry(computation.statement).or_insert(fresh).groups.push(group);
     }
@@ -285,32 +275,26 @@ impl<'s> Checker<'s, '_> {
             }
         };
         let mut group = self.group_claims(claims, access.into());
-        let remaining_claims: Vec<Claim<'s>> =
-            group.consistent.iter().map(|denoted_claim| denoted_claim.claim).collect();
+        let remaining_claims: Vec<Claim<'s>> = group.consistent.iter().map(|denoted| denoted.claim).collect();
         let worst_violation = conformance::first_violation(access.into(), &group.consistent, self.solver);
         self.report_unevaluable(&mut group, access, worst_violation.is_none());
         let Some(first) = group.consistent.first() else { return false };
         match worst_violation {
             None => {
-                group.consistent.iter().for_each(|denoted_claim| self.report_overlong(denoted_claim));
+                group.consistent.iter().for_each(|denoted| self.report_overlong(denoted));
                 self.report_loose_bound(&group, access);
                 self.record_checked(&remaining_claims, false);
                 group.is_consistent
             }
-            Some((violation, claim_index)) => {
+            Some((violation, index)) => {
                 let inferred = specifications_of(access, self.language(&group));
-                let finding = finding::violation_finding(
-                    self.input,
-                    &group.consistent,
-                    claim_index,
-                    access,
-                    &violation,
-                    &inferred,
-                );
-                let was_run = finding.rule != &rules::NOT_CHECKED && finding.rule != &rules::UNDECIDED;
-                let edits = match was_run {
-                    true => self.replacement_edits(&group, access.into(), &inferred),
-                    false => CommentEdits::new(),
+                let finding =
+                    finding::violation_finding(self.input, &group.consistent, index, access, &violation, &inferred);
+                let is_decided = finding.rule != &rules::NOT_CHECKED && finding.rule != &rules::UNDECIDED;
+                let edits = if is_decided {
+                    self.inferred_edits(&group, access.into(), &inferred)
+                } else {
+                    CommentEdits::new()
                 };
                 self.report(finding, &first.claim, edits);
                 self.record_checked(&remaining_claims, violation.is_fixable_in_code());
@@ -322,20 +306,16 @@ impl<'s> Checker<'s, '_> {
     /// Reports the claims whose region cannot be evaluated. For a claim with an invalid dimension, the fix substitutes
     /// the inferred specification, or removes the claim if another exact claim already holds.
     fn report_unevaluable(&mut self, group: &mut ClaimGroup<'s>, access: &ArrayAccess, others_hold: bool) {
-        let is_exact = |denoted_claim: &DenotedClaim<'_>| {
-            denoted_claim.claim.attached.specification.approximation == Approximation::Exact
-        };
+        let is_exact = |denoted: &DenotedClaim<'_>| denoted.approximation() == Approximation::Exact;
         let inferred = specifications_of(access, self.language(group));
-        let edits = match others_hold && group.consistent.iter().any(is_exact) {
-            true => fix::removal_edits(group.claims_beyond_rank()),
-            false => self.replacement_edits(group, access.into(), &inferred),
+        let edits = if others_hold && group.consistent.iter().any(is_exact) {
+            fix::removal_edits(group.claims_beyond_rank())
+        } else {
+            self.inferred_edits(group, access.into(), &inferred)
         };
         for (claim, mut finding) in std::mem::take(&mut group.unevaluable) {
-            let is_fixable = finding.rule == &rules::INVALID_DIMENSION;
-            if is_fixable {
+            let edits = if finding.rule == &rules::INVALID_DIMENSION {
                 finding.notes.extend(inferred.iter().cloned().map(Note::Inferred));
-            }
-            let edits = if is_fixable {
                 edits.clone()
             } else {
                 CommentEdits::from([(claim.specification_index, CommentEdit::default())])
@@ -350,28 +330,25 @@ impl<'s> Checker<'s, '_> {
         let mut group =
             ClaimGroup { consistent: Vec::new(), clashing: Vec::new(), unevaluable: Vec::new(), is_consistent: true };
         for claim in claims {
-            let denoted_claim = match claim::denote(self.input, claim) {
-                Ok(denoted_claim) => denoted_claim,
+            let denoted = match claim::denote(self.input, claim) {
+                Ok(denoted) => denoted,
                 Err(finding) => {
                     group.is_consistent = false;
                     group.unevaluable.push((claim, *finding));
                     continue;
                 }
             };
-            match clash::find_clash(self.input, &group.consistent, &denoted_claim, self.solver) {
-                None => group.consistent.push(denoted_claim),
+            match clash::find_clash(self.input, &group.consistent, &denoted, self.solver) {
+                None => group.consistent.push(denoted),
                 Some((finding, earlier)) => {
                     let is_repetition = finding.rule == &rules::DUPLICATE_SPECIFICATION;
-                    let dropped_claim = match is_repetition {
-                        true => Some(&denoted_claim),
-                        false => self.claim_to_blame(&group.consistent[earlier], &denoted_claim, reads),
-                    };
-                    let edits = dropped_claim
-                        .map(|denoted_claim| fix::removal_edits([denoted_claim.claim]))
-                        .unwrap_or_default();
+                    let earlier = &group.consistent[earlier];
+                    let dropped =
+                        if is_repetition { Some(&denoted) } else { self.claim_to_blame(earlier, &denoted, reads) };
+                    let edits = fix::removal_edits(dropped.map(|denoted| denoted.claim));
                     self.report(finding, &claim, edits);
                     group.is_consistent &= is_repetition;
-                    group.clashing.push(denoted_claim);
+                    group.clashing.push(denoted);
                 }
             }
         }
@@ -383,39 +360,29 @@ impl<'s> Checker<'s, '_> {
     fn claim_to_blame<'d>(
         &mut self,
         earlier: &'d DenotedClaim<'s>,
-        later_claim: &'d DenotedClaim<'s>,
+        later: &'d DenotedClaim<'s>,
         reads: ArrayReads<'_>,
     ) -> Option<&'d DenotedClaim<'s>> {
-        match conformance::claim_violation(reads, later_claim, self.solver) {
+        match conformance::claim_violation(reads, later, self.solver) {
             None => Some(earlier),
             Some(Violation::Undecided(_)) => None,
-            Some(_) => Some(later_claim),
+            Some(_) => Some(later),
         }
     }
 
     /// Returns the edits that replace the claims on one array with the inferred specifications. If a duplicate or
     /// contradictory claim agrees with the code, that claim is retained instead.
-    fn replacement_edits(
-        &mut self,
-        group: &ClaimGroup<'s>,
-        reads: ArrayReads<'_>,
-        inferred: &[String],
-    ) -> CommentEdits {
+    fn inferred_edits(&mut self, group: &ClaimGroup<'s>, reads: ArrayReads<'_>, inferred: &[String]) -> CommentEdits {
         if inferred.is_empty() {
             return CommentEdits::new();
         }
         let is_satisfied =
             |claim: &&DenotedClaim<'s>| conformance::claim_violation(reads, claim, self.solver).is_none();
-        let (right, violated_claims): (Vec<_>, Vec<_>) = group.clashing.iter().partition(is_satisfied);
-        let dropped_claims = group
-            .consistent
-            .iter()
-            .chain(violated_claims)
-            .map(|denoted_claim| denoted_claim.claim)
-            .chain(group.claims_beyond_rank());
-        let first = dropped_claims.clone().next();
-        let mut edits = fix::removal_edits(dropped_claims);
-        if let (Some(first), true) = (first, right.is_empty()) {
+        let (satisfied, violated): (Vec<_>, Vec<_>) = group.clashing.iter().partition(is_satisfied);
+        let dropped = group.consistent.iter().chain(violated).map(|denoted| denoted.claim);
+        let mut dropped = dropped.chain(group.claims_beyond_rank());
+        let mut edits = fix::removal_edits(dropped.clone());
+        if let Some(first) = dropped.next().filter(|_| satisfied.is_empty()) {
             edits.entry(first.specification_index).or_default().added_specifications.extend_from_slice(inferred);
         }
         edits
@@ -424,28 +391,23 @@ impl<'s> Checker<'s, '_> {
     /// Returns the features of the specification language that a replacement for these claims may use. `fixed` regions
     /// are enabled if the claims use them.
     fn language(&self, group: &ClaimGroup<'_>) -> Language {
-        let have_fixed = group.consistent.iter().any(|denoted_claim| {
-            let components = denoted_claim.denotation.union.schemes().iter().flat_map(|scheme| &scheme.components);
-            components
-                .into_iter()
-                .any(|component| matches!(component, Component::Within(interval) if interval.fixed_index().is_some()))
-        });
-        Language { paper: self.input.paper, fixed: have_fixed }
+        let schemes = group.consistent.iter().flat_map(|denoted| denoted.denotation.union.schemes());
+        let mut components = schemes.flat_map(|scheme| &scheme.components);
+        let fixed = components
+            .any(|component| matches!(component, Component::Within(interval) if interval.fixed_index().is_some()));
+        Language { paper: self.input.paper, fixed }
     }
 
     /// Reports an `atMost` or `atLeast` bound that holds but could be tighter (S026), at most once for the claims on
     /// one array.
     fn report_loose_bound(&mut self, group: &ClaimGroup<'s>, access: &ArrayAccess) {
-        let is_bound = |denoted_claim: &&DenotedClaim<'s>| {
-            denoted_claim.claim.attached.specification.approximation != Approximation::Exact
-        };
-        let may_tell = group.is_consistent && !self.input.paper;
-        let Some(first) = group.consistent.iter().find(is_bound).filter(|_| may_tell) else { return };
+        let is_bound = |denoted: &&DenotedClaim<'s>| denoted.approximation() != Approximation::Exact;
+        let may_report = group.is_consistent && !self.input.paper;
+        let Some(first) = group.consistent.iter().find(is_bound).filter(|_| may_report) else { return };
         let language = self.language(group);
         let regions = regions_of(access, language);
         let is_exact = matches!(regions.as_slice(), [(Approximation::Exact, _)]);
-        let are_loose =
-            group.consistent.iter().filter(is_bound).any(|denoted_claim| self.is_loose(denoted_claim, &regions));
+        let are_loose = group.consistent.iter().filter(is_bound).any(|denoted| self.is_loose(denoted, &regions));
         if !(is_exact || are_loose) {
             return;
         }
@@ -455,18 +417,14 @@ impl<'s> Checker<'s, '_> {
         let mut finding = finding_at(self.input.scopes.tree, &rules::BOUND_NOT_TIGHT, span, message);
         let inferred = specifications_of(access, language);
         finding.notes.extend(inferred.iter().cloned().map(Note::Inferred));
-        let edits = self.replacement_edits(group, access.into(), &inferred);
+        let edits = self.inferred_edits(group, access.into(), &inferred);
         self.report(finding, &first.claim, edits);
     }
 
     /// Returns whether the inferred `regions` include a tighter bound than the bound that the claim states.
-    fn is_loose(
-        &mut self,
-        denoted_claim: &DenotedClaim<'s>,
-        regions: &[(Approximation, UnionNormalForm<Interval>)],
-    ) -> bool {
-        let approximation = denoted_claim.claim.attached.specification.approximation;
-        let claimed = denoted_claim.denotation.union.to_index();
+    fn is_loose(&mut self, denoted: &DenotedClaim<'s>, regions: &[(Approximation, UnionNormalForm<Interval>)]) -> bool {
+        let approximation = denoted.approximation();
+        let claimed = denoted.denotation.union.to_index();
         regions.iter().filter(|(bound, _)| *bound == approximation).any(|(bound, region)| {
             let tight = region.to_index();
             let (larger, smaller) = match bound {
@@ -479,15 +437,15 @@ impl<'s> Checker<'s, '_> {
     }
 
     /// Reports an overlong specification (S021), once for each comment.
-    fn report_overlong(&mut self, denoted_claim: &DenotedClaim<'s>) {
-        let number = denoted_claim.claim.specification_index;
+    fn report_overlong(&mut self, denoted: &DenotedClaim<'s>) {
+        let number = denoted.claim.specification_index;
         if self.reported_overlong.contains(&number) {
             return;
         }
-        if let Some((finding, region)) = comments::overlong_finding(self.input, denoted_claim) {
+        if let Some((finding, region)) = comments::overlong_finding(self.input, denoted) {
             self.reported_overlong.insert(number);
             let edit = CommentEdit { region: Some(region), ..CommentEdit::default() };
-            self.report(finding, &denoted_claim.claim, CommentEdits::from([(number, edit)]));
+            self.report(finding, &denoted.claim, CommentEdits::from([(number, edit)]));
         }
     }
 }

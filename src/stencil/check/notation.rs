@@ -71,14 +71,8 @@ fn set_text(set: &IntegerSet) -> String {
     let mut texts = Vec::new();
     let mut ranges = set.ranges().iter().peekable();
     while let Some(&(first, last)) = ranges.next() {
-        let around_zero = |&&(next, end): &&(i64, i64)| match (
-            DecodedIndex::decode(last),
-            DecodedIndex::decode(next),
-            DecodedIndex::decode(end),
-        ) {
-            (DecodedIndex::Offset(left_direction, -1), DecodedIndex::Offset(right_direction, 1), _) => {
-                left_direction == right_direction
-            }
+        let around_zero = |&&(next, _): &&(i64, i64)| match (DecodedIndex::decode(last), DecodedIndex::decode(next)) {
+            (DecodedIndex::Offset(left, -1), DecodedIndex::Offset(right, 1)) => left == right,
             _ => false,
         };
         match ranges.next_if(around_zero) {
@@ -166,29 +160,24 @@ pub(super) fn reference_text_at(
             Coordinate::Absolute(_) => None,
         })
     };
-    let left_axis = |dimension: usize| left.subscripts.get(dimension - 1).copied().flatten();
     let mut subscripts = Vec::with_capacity(indices.len());
     for (dimension, &code) in indices.iter().enumerate() {
         let axis = match DecodedIndex::decode(code) {
-            DecodedIndex::Offset(Direction::Along(left_dimension), _) => left_axis(left_dimension),
+            DecodedIndex::Offset(Direction::Along(left_dimension), _) => left.axis(left_dimension),
             DecodedIndex::Offset(Direction::Free, _) => {
                 axes_in(dimension).map(|(axis, _)| axis).find(|axis| !left.axes.contains_key(axis))
             }
-            DecodedIndex::Offset(Direction::Usual, _) => match access.default_dimensions[dimension].and_then(left_axis)
-            {
-                Some(axis) => Some(axis),
-                None => axes_in(dimension).next().map(|(axis, _)| axis),
-            },
+            DecodedIndex::Offset(Direction::Usual, _) => {
+                let default = access.default_dimensions[dimension].and_then(|number| left.axis(number));
+                default.or_else(|| axes_in(dimension).next().map(|(axis, _)| axis))
+            }
             DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::UnknownFixed => None,
         };
         subscripts.push(match (DecodedIndex::decode(code), axis) {
             (DecodedIndex::Offset(_, offset), Some(axis)) => {
                 let constant = offset.checked_add(left.origin(axis))?;
-                let spelt_in = (0..indices.len())
-                    .flat_map(axes_in)
-                    .find(|(read_axis, _)| *read_axis == axis)
-                    .map(|(_, span)| span);
-                axis_offset_text(input, axis, spelt_in, constant)
+                let subscript = (0..indices.len()).flat_map(axes_in).find(|(read_axis, _)| *read_axis == axis);
+                axis_offset_text(input, axis, subscript.map(|(_, span)| span), constant)
             }
             (DecodedIndex::Offset(direction, offset), None) => match origin(left, access, dimension, direction) {
                 Some(origin) => origin.with_offset(origin.offset.checked_add(offset)?)?.text()?,
@@ -225,17 +214,12 @@ pub(super) fn origin(
 
 /// Formats a loop variable plus a constant, such as `i+1`. The variable is spelt as in the source at `spelt_in`.
 pub(super) fn axis_offset_text(input: CheckInput<'_>, axis: Axis, spelt_in: Option<Span>, constant: i64) -> String {
-    let variable = match axis {
-        Axis::Section(_) => return ":".to_owned(),
-        Axis::Variable(symbol) => {
-            let name = input.scopes.tree.names.text(input.scopes.resolved.symbol(symbol).name);
-            let source = spelt_in.and_then(|span| compact_text(input.scopes.tree, span)).unwrap_or_default();
-            let is_sign = |character: char| !(character.is_ascii_alphanumeric() || character == '_');
-            let spelling = source.split(is_sign).find(|word| word.eq_ignore_ascii_case(name));
-            spelling.unwrap_or(name).to_owned()
-        }
-    };
-    shifted_name(&variable, constant)
+    let Axis::Variable(symbol) = axis else { return ":".to_owned() };
+    let name = input.scopes.tree.names.text(input.scopes.resolved.symbol(symbol).name);
+    let source = spelt_in.and_then(|span| compact_text(input.scopes.tree, span)).unwrap_or_default();
+    let is_separator = |character: char| !(character.is_ascii_alphanumeric() || character == '_');
+    let spelling = source.split(is_separator).find(|word| word.eq_ignore_ascii_case(name));
+    shifted_name(spelling.unwrap_or(name), constant)
 }
 
 /// Returns the text of an array reference with its subscripts replaced and its blanks removed. Returns `None` if the

@@ -41,9 +41,7 @@ pub(super) fn rewrite_groups(input: CheckInput<'_>, edits: &CommentEdits) -> Rew
         let is_joined = joined.is_some();
         let changes = joined.unwrap_or_else(|| {
             let edited = comments.iter().filter(|comment| comment.is_edited);
-            edited
-                .filter_map(|comment| Some((comment.specification_index, comment.replacement(tree, &comment.texts)?)))
-                .collect()
+            edited.filter_map(|comment| Some((comment.index, comment.replacement(tree, &comment.texts)?))).collect()
         });
         (statement, RewrittenGroup { changes, is_joined })
     });
@@ -52,25 +50,26 @@ pub(super) fn rewrite_groups(input: CheckInput<'_>, edits: &CommentEdits) -> Rew
 
 /// Returns the index of the last specification comment above a statement, if new specifications can safely be merged
 /// into those comments. The comments must be adjacent and in the form that `infer` writes. None of them may be in
-/// `in_question`, because that comment's own edits would be applied too.
+/// `edited_comments`, because that comment's own edits would be applied too.
 pub(super) fn last_of_inferred_group(
     input: CheckInput<'_>,
     statement: StatementId,
-    in_question: &BTreeSet<usize>,
+    edited_comments: &BTreeSet<usize>,
 ) -> Option<usize> {
     let attached = &input.specifications.attached;
     let numbers = attached.partition_point(|comment| comment.statement < statement)
         ..attached.partition_point(|comment| comment.statement <= statement);
-    if in_question.range(numbers.clone()).next().is_some() {
+    if edited_comments.range(numbers.clone()).next().is_some() {
         return None;
     }
     let comments: Vec<_> = numbers.map(|number| GroupComment::new(input, number, None)).collect();
     let between = lines_between_inferred(input.scopes.tree, &comments)?;
-    comments.last().filter(|_| between.is_empty()).map(|last| last.specification_index)
+    comments.last().filter(|_| between.is_empty()).map(|last| last.index)
 }
 
 struct GroupComment<'s> {
-    specification_index: usize,
+    /// The index of the comment among the attached specifications.
+    index: usize,
     attached: &'s AttachedSpecification,
     /// The lines of the comment after the edit.
     texts: Vec<String>,
@@ -87,7 +86,7 @@ impl<'s> GroupComment<'s> {
         let empty_edit = CommentEdit::default();
         let edit = edit.unwrap_or(&empty_edit);
         GroupComment {
-            specification_index: number,
+            index: number,
             attached,
             texts: edited_lines(attached, edit),
             is_edited: !edit.is_empty(),
@@ -99,8 +98,8 @@ impl<'s> GroupComment<'s> {
     /// Returns whether the edited comment is one line in the form that `infer` writes.
     fn has_inferred_form(&self) -> bool {
         let AttachedSpecification { specification, text, .. } = self.attached;
-        let is_in_its_words = text.text.trim_ascii_end() == specification.to_string().as_bytes();
-        (self.is_replaced || is_in_its_words && !specification.region.has_variables()) && text.comments.len() == 1
+        let is_in_normal_form = text.text.trim_ascii_end() == specification.to_string().as_bytes();
+        (self.is_replaced || is_in_normal_form && !specification.region.has_variables()) && text.comments.len() == 1
     }
 
     fn replacement(&self, tree: &Tree, texts: &[String]) -> Option<LineChange> {
@@ -136,7 +135,7 @@ fn regenerate_group(tree: &Tree, comments: &[GroupComment<'_>]) -> Option<BTreeM
         let count = if index + 1 == comments.len() { lines.len() } else { lines.len().min(1) };
         let texts: Vec<String> = lines.drain(..count).collect();
         if comment.is_edited || texts != comment.texts {
-            changes.insert(comment.specification_index, comment.replacement(tree, &texts)?);
+            changes.insert(comment.index, comment.replacement(tree, &texts)?);
         }
     }
     Some(changes)

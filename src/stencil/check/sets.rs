@@ -30,16 +30,15 @@ impl ComparedSets {
     /// Builds the sets for the given reads and a region. A dimension in which every read is fixed is compared only if
     /// the region has fixed indices there. If the region allows any fixed index in a dimension, all fixed indices there
     /// are treated as equal.
-    pub(super) fn new(reads: &[RelativeRead], meaning: &UnionNormalForm<Interval>) -> Self {
-        let specified = meaning.to_index();
+    pub(super) fn new(reads: &[RelativeRead], region: &UnionNormalForm<Interval>) -> Self {
+        let specified = region.to_index();
         let components = |dimension: usize| specified.schemes().iter().map(move |scheme| &scheme.components[dimension]);
-        let speaks_of_fixed = |dimension: usize| dimension < specified.rank() && components(dimension).any(has_fixed);
-        let read_offsets = specifiable_offsets(reads, speaks_of_fixed);
+        let specifies_fixed = |dimension: usize| dimension < specified.rank() && components(dimension).any(has_fixed);
+        let read_offsets = specifiable_offsets(reads, specifies_fixed);
         let code = union_of(read_offsets.iter(), specified.rank());
-        let merged_dimensions =
+        let is_fixed_merged =
             (0..specified.rank()).map(|dimension| components(dimension).any(holds_any_fixed)).collect();
-        ComparedSets { code, specified, reads: read_offsets, is_fixed_merged: Vec::new() }
-            .merge_fixed(merged_dimensions)
+        ComparedSets { code, specified, reads: read_offsets, is_fixed_merged: Vec::new() }.merge_fixed(is_fixed_merged)
     }
 
     /// Returns the sets with all fixed indices treated as equal.
@@ -47,14 +46,14 @@ impl ComparedSets {
         self.clone().merge_fixed(vec![true; self.specified.rank()])
     }
 
-    fn merge_fixed(self, merged_dimensions: Vec<bool>) -> Self {
-        if !merged_dimensions.contains(&true) {
-            return ComparedSets { is_fixed_merged: merged_dimensions, ..self };
+    fn merge_fixed(self, is_fixed_merged: Vec<bool>) -> Self {
+        if !is_fixed_merged.contains(&true) {
+            return ComparedSets { is_fixed_merged, ..self };
         }
         ComparedSets {
-            code: with_fixed_merged(&self.code, &merged_dimensions),
-            specified: with_fixed_merged(&self.specified, &merged_dimensions),
-            is_fixed_merged: merged_dimensions,
+            code: with_fixed_merged(&self.code, &is_fixed_merged),
+            specified: with_fixed_merged(&self.specified, &is_fixed_merged),
+            is_fixed_merged,
             ..self
         }
     }
@@ -136,7 +135,7 @@ fn with_fixed_merged(union: &UnionNormalForm<IntegerSet>, dimensions: &[bool]) -
         Component::Within(set) if dimensions[dimension] && has_fixed(component) => {
             Component::Within(set.union(&any_fixed()))
         }
-        unchanged_component => unchanged_component.clone(),
+        unchanged => unchanged.clone(),
     };
     let scheme = |scheme: &IndexScheme| IndexScheme::new(scheme.components.iter().enumerate().map(widen).collect());
     UnionNormalForm::new(union.rank(), union.schemes().iter().map(scheme))

@@ -46,6 +46,12 @@ impl Alignments {
         Alignments::Uniform(Alignment::Unknown(Reason::NonNeighbourIndex))
     }
 
+    /// Returns the alignments of an operand whose elements move to unknown positions. That does not matter if the whole
+    /// array is read anyway.
+    pub(super) fn rearranged(&self) -> Self {
+        if matches!(self, Alignments::Uniform(Alignment::Reduced)) { self.clone() } else { Alignments::unknown() }
+    }
+
     pub(super) fn dimension(&self, dimension: usize, rank: usize) -> Alignment {
         match self {
             Alignments::PerDimension(alignments) if alignments.len() == rank => alignments[dimension].clone(),
@@ -80,7 +86,7 @@ impl ReadCollector<'_, '_> {
                 Alignments::PerDimension(dimensions) => {
                     Alignments::PerDimension(dimensions.iter().rev().cloned().collect())
                 }
-                Alignments::Uniform(alignment) => Alignments::Uniform(alignment.clone()),
+                Alignments::Uniform(_) => alignments.clone(),
             },
             ResultShape::Spread => spread_source(alignments, dimension().flatten()),
             ResultShape::Reduction | ResultShape::Location => reduction_source(alignments, dimension()),
@@ -111,14 +117,13 @@ impl ReadCollector<'_, '_> {
         let context = self.context();
         let ranks = factors.map(|factor| context.resolved.rank(context.tree, context.statement, factor?));
         let result_alignment = |dimension: usize, rank: usize| vec![alignments.dimension(dimension, rank)];
-        let no_alignments = Vec::new;
         let (rows, columns) = match ranks {
             [Some(2), Some(2)] => (result_alignment(0, 2), result_alignment(1, 2)),
-            [Some(2), Some(1)] => (result_alignment(0, 1), no_alignments()),
-            [Some(1), Some(2)] => (no_alignments(), result_alignment(0, 1)),
+            [Some(2), Some(1)] => (result_alignment(0, 1), Vec::new()),
+            [Some(1), Some(2)] => (Vec::new(), result_alignment(0, 1)),
             _ => {
-                let unclear = Alignments::unknown();
-                return factors.into_iter().flatten().for_each(|factor| self.collect_expression(factor, &unclear));
+                let unknown = Alignments::unknown();
+                return factors.into_iter().flatten().for_each(|factor| self.collect_expression(factor, &unknown));
             }
         };
         let first = rows.into_iter().chain([Alignment::Reduced]).collect();
@@ -159,21 +164,18 @@ impl ReadCollector<'_, '_> {
 /// Returns the alignments of an operator's operands, given the alignments of its result. The operands of a user-defined
 /// operator have unknown alignments, unless the result is a scalar.
 pub(super) fn operand_alignments(alignments: &Alignments, is_defined: bool) -> Alignments {
-    match alignments {
-        _ if !is_defined || alignments.are_scalar() => alignments.clone(),
-        Alignments::PerDimension(_) | Alignments::Uniform(_) => Alignments::unknown(),
-    }
+    if !is_defined || alignments.are_scalar() { alignments.clone() } else { Alignments::unknown() }
 }
 
-/// Returns the alignments of the array argument of a shift such as `cshift(a, by, dimension)`.
+/// Converts the value of a DIM argument to a dimension that is counted from 0.
+fn zero_based(dimension: Option<i64>) -> Option<usize> {
+    usize::try_from(dimension?.checked_sub(1)?).ok()
+}
+
+/// Returns the alignments of the array argument of a shift such as `cshift(a, amount, dimension)`.
 fn shift_source(alignments: &Alignments, dimension: Option<i64>, amount: Option<i64>) -> Alignments {
-    let axis = dimension.and_then(|dimension| usize::try_from(dimension.checked_sub(1)?).ok());
-    let (Some(axis), Alignments::PerDimension(dimensions)) = (axis, alignments) else {
-        return match alignments {
-            // The whole array is read anyway.
-            Alignments::Uniform(Alignment::Reduced) => alignments.clone(),
-            Alignments::PerDimension(_) | Alignments::Uniform(_) => Alignments::unknown(),
-        };
+    let (Some(axis), Alignments::PerDimension(dimensions)) = (zero_based(dimension), alignments) else {
+        return alignments.rearranged();
     };
     let mut dimensions = dimensions.clone();
     if let Some(Alignment::Aligned { shift, .. }) = dimensions.get_mut(axis) {
@@ -189,26 +191,23 @@ fn shift_source(alignments: &Alignments, dimension: Option<i64>, amount: Option<
 /// Returns the alignments of the array argument of a reduction such as SUM, over one dimension or over the whole array.
 fn reduction_source(alignments: &Alignments, dimension: Option<Option<i64>>) -> Alignments {
     match (dimension, alignments) {
-        (None, _) | (_, Alignments::Uniform(Alignment::Reduced)) => Alignments::Uniform(Alignment::Reduced),
-        (Some(axis), Alignments::PerDimension(dimensions)) => {
-            let axis = axis.and_then(|axis| usize::try_from(axis.checked_sub(1)?).ok());
-            match axis.filter(|&axis| axis <= dimensions.len()) {
-                Some(axis) => {
-                    let mut dimensions = dimensions.clone();
-                    dimensions.insert(axis, Alignment::Reduced);
-                    Alignments::PerDimension(dimensions)
-                }
-                None => Alignments::unknown(),
-            }
+        (None, _) => Alignments::Uniform(Alignment::Reduced),
+        (Some(_), Alignments::Uniform(_)) => alignments.clone(),
+        (Some(dimension), Alignments::PerDimension(dimensions)) => {
+            let Some(axis) = zero_based(dimension).filter(|&axis| axis <= dimensions.len()) else {
+                return Alignments::unknown();
+            };
+            let mut dimensions = dimensions.clone();
+            dimensions.insert(axis, Alignment::Reduced);
+            Alignments::PerDimension(dimensions)
         }
-        (Some(_), Alignments::Uniform(alignment)) => Alignments::Uniform(alignment.clone()),
     }
 }
 
 /// Returns the alignments of an array that SPREAD copies along a new dimension.
 fn spread_source(alignments: &Alignments, dimension: Option<i64>) -> Alignments {
-    match (alignments, dimension.and_then(|dimension| usize::try_from(dimension.checked_sub(1)?).ok())) {
-        (Alignments::Uniform(alignment), _) => Alignments::Uniform(alignment.clone()),
+    match (alignments, zero_based(dimension)) {
+        (Alignments::Uniform(_), _) => alignments.clone(),
         (Alignments::PerDimension(dimensions), Some(axis)) if axis < dimensions.len() => {
             let mut dimensions = dimensions.clone();
             dimensions.remove(axis);

@@ -16,7 +16,7 @@ use super::function::{
 };
 use super::reader::ReadCollector;
 use super::subscript::{ArrayReference, Subscript, SubscriptKind, spelling};
-use crate::indices::{Bindings, Evaluator, Index, IndexSum, OpaqueDependencies, OpaqueKey, computed, scaled_sums};
+use crate::indices::{Bindings, Evaluator, Index, IndexSum, OpaqueKey, computed, scaled_sums};
 
 /// The maximum nesting depth of statement functions that are inlined.
 const DEPTH: usize = 16;
@@ -41,7 +41,7 @@ impl ReadCollector<'_, '_> {
             SymbolKind::Function { .. } | SymbolKind::ExternalProcedure => {
                 match self.unit.functions.function_reads(symbol) {
                     Some(summary) if self.is_expressible_in_caller(&summary) && self.unit.try_count_inlining() => {
-                        self.collect_from_summary(&summary, context.tree.names.text(name.name), list, span);
+                        self.collect_summarised(&summary, context.tree.names.text(name.name), list, span);
                         true
                     }
                     _ => false,
@@ -67,7 +67,7 @@ impl ReadCollector<'_, '_> {
             && self.unit.try_count_inlining()
         {
             let name = bound.procedure.map_or("", |(_, name)| name);
-            self.collect_from_summary(&summary, name, &list, span);
+            self.collect_summarised(&summary, name, &list, span);
             return true;
         }
         // An elemental function is referenced once for each element.
@@ -93,39 +93,26 @@ impl ReadCollector<'_, '_> {
             return false;
         }
         self.collect_arguments(list, &Alignments::scalar());
-        let inner = ExpressionContext { statement, ..context };
         let mut bindings = Bindings::new();
         for (dummy, actual) in dummies.items.iter().zip(&list.items) {
-            let dummy = dummy.expression().and_then(|dummy| {
-                let ExpressionKind::Reference(reference) = &dummy.kind else { return None };
-                reference.parts.first()
-            });
+            let dummy = dummy.reference().and_then(|reference| reference.parts.first());
             let symbol = dummy.and_then(|dummy| context.resolved.symbol_at(statement, dummy.name.name));
             if let (Some(symbol), Some(actual)) = (symbol, actual.expression()) {
                 let values = computed(self.evaluator.evaluate(actual), false);
                 bindings.insert(canonical_symbol(context.resolved, symbol), values);
             }
         }
-        let evaluator = Evaluator {
-            values: self.evaluator.values,
-            context: inner,
-            position: self.evaluator.position,
-            bindings: Some(&bindings),
-        };
-        let mut reader = ReadCollector {
-            unit: self.unit,
-            evaluator,
-            axes: Vec::new(),
-            reads: Vec::new(),
-            inlining_depth: self.inlining_depth + 1,
-        };
+        let context = ExpressionContext { statement, ..context };
+        let evaluator = Evaluator { context, bindings: Some(&bindings), ..self.evaluator };
+        let inlining_depth = self.inlining_depth + 1;
+        let mut reader =
+            ReadCollector { unit: self.unit, evaluator, axes: Vec::new(), reads: Vec::new(), inlining_depth };
         reader.collect_expression(value, &Alignments::scalar());
-        let reads = reader.reads;
-        self.add_callee_reads(reads, span);
+        self.add_callee_reads(reader.reads, span);
         true
     }
 
-    /// Adds the reads `reads` inside a function, and attributes them to the function reference at `span`.
+    /// Adds the reads inside a function, and attributes them to the function reference at `span`.
     fn add_callee_reads(&mut self, reads: Vec<ArrayReference>, span: Span) {
         let before = self.reads.len();
         self.reads.extend(reads);
@@ -133,13 +120,7 @@ impl ReadCollector<'_, '_> {
     }
 
     /// Collects the reads of a function reference from the function's summary, translated to the actual arguments.
-    pub(super) fn collect_from_summary(
-        &mut self,
-        summary: &FunctionReads,
-        name: &str,
-        list: &ArgumentList,
-        span: Span,
-    ) {
+    pub(super) fn collect_summarised(&mut self, summary: &FunctionReads, name: &str, list: &ArgumentList, span: Span) {
         let context = self.evaluator.context;
         let mut actuals: Vec<Option<&Expression>> = vec![None; summary.dummies.len()];
         for (position, item) in list.items.iter().enumerate() {
@@ -164,11 +145,7 @@ impl ReadCollector<'_, '_> {
             let values = |subscript: &FunctionSubscript| {
                 substitute_subscript(subscript, &scalars).unwrap_or_else(|form| {
                     // Every reference to the function reads the same elements.
-                    let dependencies = OpaqueDependencies { runs_over: true, ..OpaqueDependencies::default() };
-                    SubscriptKind::Index(vec![Index::opaque(
-                        OpaqueKey::InFunction(name.to_owned(), form.clone()),
-                        dependencies,
-                    )])
+                    SubscriptKind::Index(vec![Index::several(OpaqueKey::InFunction(name.to_owned(), form.clone()))])
                 })
             };
             reads.extend(self.translate_read(summary, read, &actuals, span, &values));
@@ -185,12 +162,8 @@ impl ReadCollector<'_, '_> {
             FunctionArray::Dummy(_) => true,
             FunctionArray::Variable(symbol) => self.caller_symbol(symbol).is_some(),
         };
-        summary.reads.iter().all(is_visible)
-            && !summary
-                .nonlocal_scalars
-                .iter()
-                .filter_map(symbol_of)
-                .any(|symbol| self.values().changes_in_unit(symbol))
+        let mut scalars = summary.nonlocal_scalars.iter().filter_map(symbol_of);
+        summary.reads.iter().all(is_visible) && !scalars.any(|symbol| self.values().changes_in_unit(symbol))
     }
 
     /// Returns the caller's symbol for a non-local variable that a function in this file uses. Returns `None` unless
@@ -204,11 +177,8 @@ impl ReadCollector<'_, '_> {
         }
         let ScopeKind::Unit(owner) = context.resolved.scope_kind(variable.scope) else { return None };
         let module = context.tree.module_name(owner)?;
-        let origin = context
-            .resolved
-            .symbol(caller_symbol)
-            .use_associated
-            .then(|| context.resolved.origin(context.tree, caller_symbol))??;
+        let is_imported = context.resolved.symbol(caller_symbol).use_associated;
+        let origin = is_imported.then(|| context.resolved.origin(context.tree, caller_symbol))??;
         let text = |name| context.tree.names.text(name);
         (origin.module == text(module) && origin.name == text(variable.name)).then_some(caller_symbol)
     }
@@ -245,23 +215,11 @@ impl ReadCollector<'_, '_> {
         values: &dyn Fn(&FunctionSubscript) -> SubscriptKind,
     ) -> Option<ArrayReference> {
         let context = self.evaluator.context;
-        let mut components = Vec::new();
-        for component in &read.components {
-            // A component that this file never names cannot be one of the described arrays.
-            components.push(context.tree.names.get(component)?);
-        }
+        // A component that this file never names cannot be one of the described arrays.
+        let components: Vec<_> =
+            read.components.iter().map(|name| context.tree.names.get(name)).collect::<Option<_>>()?;
         let subscript_at = |dimension: usize| Subscript::new(values(&read.subscripts[dimension]), span);
-        let array = |array, spelling, subscripts| ArrayReference {
-            array,
-            spelling,
-            span,
-            ordinal: 0,
-            statement: context.statement,
-            subscripts,
-            is_known_array: true,
-            is_passed_to_unknown: false,
-            is_factor: false,
-        };
+        let array = |key, spelling, subscripts| ArrayReference::new(key, spelling, span, context.statement, subscripts);
         let after: String = read.components.iter().map(|component| format!("%{component}")).collect();
         let dummy = match &read.base {
             FunctionArray::Dummy(dummy) => *dummy,
@@ -317,7 +275,7 @@ impl ReadCollector<'_, '_> {
                 (DimensionKind::Section(start, _), Some((bound, Some(subscript))))
                     if has_same_layout && start.stride.is_none() =>
                 {
-                    to_actual_subscript(values(subscript), *bound, &start, dummy.is_deferred)
+                    actual_subscript(values(subscript), *bound, &start, dummy.is_deferred)
                 }
                 (DimensionKind::Section(..), Some(_)) if has_same_layout => {
                     SubscriptKind::Other(Reason::StridedSection)
@@ -373,12 +331,7 @@ fn substitute_index(index: &FunctionIndex, scalars: &[Option<Vec<Index>>]) -> Op
 
 /// Converts a subscript of a dummy array to the corresponding subscript of the actual argument. `lower` is the dummy
 /// array's lower bound, and `start` is the start of the section that is passed.
-fn to_actual_subscript(
-    kind: SubscriptKind,
-    lower: Option<i64>,
-    start: &SectionStart,
-    is_deferred: bool,
-) -> SubscriptKind {
+fn actual_subscript(kind: SubscriptKind, lower: Option<i64>, start: &SectionStart, is_deferred: bool) -> SubscriptKind {
     let shift = match (lower, start.lower.as_deref()) {
         // An unknown lower bound of a whole dimension is assumed to be 1.
         (Some(1), _) if start.is_lower_omitted && start.has_unknown_lower_bound => return kind,
@@ -393,8 +346,8 @@ fn to_actual_subscript(
     let shifted_kind = match kind {
         SubscriptKind::Index(values) => shift_all(values).map(SubscriptKind::Index),
         SubscriptKind::Window(values) => shift_all(values).map(SubscriptKind::Window),
-        unchanged_kind @ (SubscriptKind::Aligned { .. } | SubscriptKind::Other(_) | SubscriptKind::Unaligned(_)) => {
-            Some(unchanged_kind)
+        unchanged @ (SubscriptKind::Aligned { .. } | SubscriptKind::Other(_) | SubscriptKind::Unaligned(_)) => {
+            Some(unchanged)
         }
     };
     shifted_kind.unwrap_or(SubscriptKind::Other(Reason::NonNeighbourIndex))

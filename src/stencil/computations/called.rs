@@ -15,7 +15,9 @@ use camfort_syntax::{Argument, ArgumentList, Expression, ExpressionKind, Intent,
 use thin_vec::ThinVec;
 
 use super::alignment::Alignments;
-use super::function::{FunctionReads, OutputArgument, SubroutineReads, object_argument, with_passed_object};
+use super::function::{
+    FunctionDummy, FunctionReads, OutputArgument, SubroutineReads, object_argument, with_passed_object,
+};
 use super::reader::ReadCollector;
 use super::subscript::ArrayReference;
 use super::unit::UnitContext;
@@ -41,13 +43,10 @@ pub(super) fn defined_by_functions(unit: &UnitContext<'_>, position: FlowPositio
         let Some(function) = resolved.symbol_at(statement, part.name.name) else { continue };
         let interface = resolved.symbol(function).kind.interface();
         for (index, item) in reference.arguments().enumerate() {
-            let Some(ExpressionKind::Reference(argument)) = item.expression().map(|expression| &expression.kind) else {
-                continue;
-            };
+            let Some(argument) = item.reference() else { continue };
             let Some((symbol, _)) = scalar_variable(tree, resolved, statement, argument) else { continue };
-            let defines = match interface
-                .and_then(|interface| interface.dummy_for(item, index, &tree.names)?.attributes.intent)
-            {
+            let dummy = interface.and_then(|interface| interface.dummy_for(item, index, &tree.names));
+            let defines = match dummy.and_then(|dummy| dummy.attributes.intent) {
                 Some(intent) => intent != Intent::In,
                 None => unit.is_never_defined(symbol) && unit.functions.function_reads(function).is_none(),
             };
@@ -110,13 +109,6 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         Self::statement_at(unit, position).is_some()
     }
 
-    /// Returns the CALL statement at a position, or `None` for any other statement. `variable` is the variable whose
-    /// new value is being traced through the call.
-    pub(super) fn at_position(unit: &'a UnitContext<'t>, position: FlowPosition, variable: VariableId) -> Option<Self> {
-        let (procedure, span) = Self::statement_at(unit, position)?;
-        Some(SubroutineCall::new(unit, position, procedure, span, variable))
-    }
-
     /// Returns the callee and the span of the CALL at a position, if there is one.
     fn statement_at(unit: &UnitContext<'t>, position: FlowPosition) -> Option<(&'t Reference, Span)> {
         let statement = &unit.values.tree.statements[unit.values.flow.statements[position]];
@@ -125,13 +117,10 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         Some((procedure, statement.span))
     }
 
-    fn new(
-        unit: &'a UnitContext<'t>,
-        position: FlowPosition,
-        procedure: &'t Reference,
-        span: Span,
-        variable: VariableId,
-    ) -> Self {
+    /// Returns the CALL statement at a position, or `None` for any other statement. `variable` is the variable whose
+    /// new value is being traced through the call.
+    pub(super) fn at_position(unit: &'a UnitContext<'t>, position: FlowPosition, variable: VariableId) -> Option<Self> {
+        let (procedure, span) = Self::statement_at(unit, position)?;
         let ValueContext { tree, resolved, flow, .. } = unit.values;
         let statement = flow.statements[position];
         let (functions, no_arguments) = (unit.functions, || Cow::Owned(ArgumentList { items: ThinVec::new(), span }));
@@ -150,10 +139,8 @@ impl<'a, 't> SubroutineCall<'a, 't> {
                     symbol.and_then(|symbol| functions.subroutine_reads(symbol)).filter(|_| unit.try_count_inlining());
             }
         } else if let Some(bound) = resolved.binding_of(tree, statement, procedure) {
-            let summary = functions
-                .procedures
-                .location_of_bound(&bound)
-                .and_then(|location| functions.subroutine_reads_at(location));
+            let location = functions.procedures.location_of_bound(&bound);
+            let summary = location.and_then(|location| functions.subroutine_reads_at(location));
             let dummies = summary.as_ref().map_or(&[][..], |summary| &summary.dummies);
             match with_passed_object(&bound, &call.list, dummies, span).filter(|_| unit.try_count_inlining()) {
                 Some(list) => (call.summary, call.list) = (summary, Cow::Owned(list)),
@@ -164,7 +151,7 @@ impl<'a, 't> SubroutineCall<'a, 't> {
             let object = Reference { parts: object.iter().cloned().collect() };
             call.list.to_mut().items.insert(0, object_argument(&object, span));
         }
-        call
+        Some(call)
     }
 
     /// Returns whether a variable is passed on its own as an actual argument, and is not of a derived type.
@@ -187,8 +174,7 @@ impl<'a, 't> SubroutineCall<'a, 't> {
                 continue;
             }
             is_argument = true;
-            let output = summary.outputs.get(self.dummy_index(summary, position, item)?)?;
-            match output {
+            match summary.outputs.get(self.dummy_index(&summary.dummies, position, item)?)? {
                 OutputArgument::Unchanged => {}
                 OutputArgument::Value(reads) => {
                     call_reads.reads.extend(self.result_reads(reads)?);
@@ -202,8 +188,8 @@ impl<'a, 't> SubroutineCall<'a, 't> {
     }
 
     /// Returns the index of the dummy argument that corresponds to the actual argument `item` at `position`.
-    fn dummy_index(&self, summary: &SubroutineReads, position: usize, item: &Argument) -> Option<usize> {
-        let names = summary.dummies.iter().map(|dummy| dummy.name.as_str());
+    fn dummy_index(&self, dummies: &[FunctionDummy], position: usize, item: &Argument) -> Option<usize> {
+        let names = dummies.iter().map(|dummy| dummy.name.as_str());
         item.dummy_index(position, names, &self.unit.values.tree.names)
     }
 
@@ -223,16 +209,15 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         if !reader.is_expressible_in_caller(summary) {
             return None;
         }
-        reader.collect_from_summary(summary, self.name, &self.list, self.span);
+        reader.collect_summarised(summary, self.name, &self.list, self.span);
         let arrays = self.list.items.iter().enumerate().filter_map(|(position, item)| {
-            let names = summary.dummies.iter().map(|dummy| dummy.name.as_str());
-            let dummy = summary.dummies.get(item.dummy_index(position, names, &self.unit.values.tree.names)?)?;
+            let dummy = summary.dummies.get(self.dummy_index(&summary.dummies, position, item)?)?;
             let reference = item.reference()?;
             let is_part = reference.parts.iter().any(|part| !part.lists.is_empty());
             let key = self.unit.values.expression_context(self.position).array_key(reference)?;
             (is_part && !dummy.lower_bounds.is_empty()).then_some(key)
         });
-        for array in arrays.collect::<Vec<_>>() {
+        for array in arrays {
             let array_reads = reader.reads.iter_mut().filter(|read| read.array == array);
             array_reads.for_each(|read| read.is_passed_to_unknown = true);
         }
@@ -244,7 +229,7 @@ impl<'a, 't> SubroutineCall<'a, 't> {
     fn input_scalars(&self, summary: &SubroutineReads, result: &FunctionReads) -> Vec<VariableId> {
         let mut variables = Vec::new();
         for (position, item) in self.list.items.iter().enumerate() {
-            let Some(dummy) = self.dummy_index(summary, position, item) else { continue };
+            let Some(dummy) = self.dummy_index(&summary.dummies, position, item) else { continue };
             if result.uses_dummy(dummy)
                 && let Some(argument) = item.expression()
             {
@@ -267,7 +252,7 @@ impl<'a, 't> SubroutineCall<'a, 't> {
     fn intent(&self, position: usize, item: &Argument) -> Option<Intent> {
         let names = &self.unit.values.tree.names;
         if let Some(summary) = &self.summary {
-            return summary.dummies.get(self.dummy_index(summary, position, item)?)?.intent;
+            return summary.dummies.get(self.dummy_index(&summary.dummies, position, item)?)?.intent;
         }
         self.interface.as_ref()?.dummy_for(item, position, names)?.attributes.intent
     }

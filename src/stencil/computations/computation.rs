@@ -65,18 +65,18 @@ impl ArrayAccess {
         relation: RelativeReads,
         classified: Vec<ClassifiedRead>,
     ) -> Self {
-        let RelativeReads { kind, reads, read_once, default_dimensions: default_axes, constant_names } = relation;
-        let border = classified.iter().find_map(|read| read.boundary_subscript);
+        let RelativeReads { kind, reads, read_once, default_dimensions, constant_names } = relation;
+        let boundary_subscript = classified.iter().find_map(|read| read.boundary_subscript);
         ArrayAccess {
             array,
             spelling,
             kind,
             reads,
             read_once,
-            default_dimensions: default_axes,
+            default_dimensions,
             is_partial: false,
             constant_names,
-            boundary_subscript: border,
+            boundary_subscript,
             classified,
             inferred: None,
         }

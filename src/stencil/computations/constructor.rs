@@ -6,7 +6,7 @@
 
 use camfort_semantics::flow::canonical_symbol;
 use camfort_semantics::names::SymbolId;
-use camfort_syntax::{Expression, ExpressionKind, ImpliedDo, Section};
+use camfort_syntax::{Expression, ExpressionKind, ImpliedDo};
 
 use super::Reason;
 use super::alignment::{Alignment, Alignments};
@@ -14,12 +14,12 @@ use super::dimension::{DimensionKind, SectionStart};
 use super::reader::ReadCollector;
 use super::section::is_one;
 use super::subscript::{Subscript, SubscriptKind};
-use crate::indices::{Bindings, Evaluator, Index, OpaqueDependencies, OpaqueKey};
+use crate::indices::{Bindings, Index, OpaqueDependencies, OpaqueKey};
 
 /// The section of the assignment's left side that an array constructor corresponds to, and the constructor's shift
 /// along that section.
 #[derive(Clone, Copy)]
-struct ConstructorAlignment {
+struct Placement {
     axis: usize,
     shift: i64,
 }
@@ -29,15 +29,12 @@ impl ReadCollector<'_, '_> {
     pub(super) fn collect_constructor(&mut self, values: &[Expression], alignments: &Alignments) {
         let Alignment::Aligned { axis, shift: Ok(shift) } = alignments.dimension(0, 1) else {
             // The positions of the elements are not modelled.
-            let item_alignments = match alignments {
-                Alignments::Uniform(Alignment::Reduced) => Alignments::Uniform(Alignment::Reduced),
-                Alignments::PerDimension(_) | Alignments::Uniform(_) => Alignments::unknown(),
-            };
-            return values.iter().for_each(|value| self.collect_expression(value, &item_alignments));
+            let alignments = alignments.rearranged();
+            return values.iter().for_each(|value| self.collect_expression(value, &alignments));
         };
         let mut position = Some(Index::constant(0));
         for value in values {
-            position = self.collect_constructor_value(value, ConstructorAlignment { axis, shift }, position);
+            position = self.collect_constructor_value(value, Placement { axis, shift }, position);
         }
     }
 
@@ -46,7 +43,7 @@ impl ReadCollector<'_, '_> {
     fn collect_constructor_value(
         &mut self,
         value: &Expression,
-        placement: ConstructorAlignment,
+        placement: Placement,
         position: Option<Index>,
     ) -> Option<Index> {
         let context = self.context();
@@ -77,12 +74,7 @@ impl ReadCollector<'_, '_> {
 
     /// Collects the reads of an implied DO in an array constructor whose elements correspond to a section on the left
     /// side.
-    fn collect_aligned_implied_do(
-        &mut self,
-        implied: &ImpliedDo,
-        placement: ConstructorAlignment,
-        position: Option<&Index>,
-    ) {
+    fn collect_aligned_implied_do(&mut self, implied: &ImpliedDo, placement: Placement, position: Option<&Index>) {
         let context = self.context();
         let Some(symbol) = context.resolved.symbol_at(context.statement, implied.variable.name) else { return };
         let symbol = canonical_symbol(context.resolved, symbol);
@@ -93,21 +85,11 @@ impl ReadCollector<'_, '_> {
             _ => None,
         };
         // An unknown index still varies with the left side.
-        let unknown = || {
-            axis_index(placement.axis, symbol)
-                .plus_scaled(&Index::opaque(OpaqueKey::UnknownShift, OpaqueDependencies::default()), 1)
-        };
+        let unknown = || axis_index(placement.axis, symbol).plus_scaled(&Index::unknown(OpaqueKey::UnknownShift), 1);
         let Some(counter_value) = counter_value.or_else(unknown) else { return };
         let mut bindings: Bindings = self.evaluator.bindings.cloned().unwrap_or_default();
         bindings.insert(symbol, vec![counter_value]);
-        let evaluator = Evaluator { bindings: Some(&bindings), ..self.evaluator };
-        let mut reader = ReadCollector {
-            unit: self.unit,
-            evaluator,
-            axes: self.axes.clone(),
-            reads: Vec::new(),
-            inlining_depth: self.inlining_depth,
-        };
+        let mut reader = self.with_bindings(&bindings);
         for item in &implied.items {
             let is_scalar = reader.context().is_scalar(item);
             reader.collect_expression(item, &if is_scalar { Alignments::scalar() } else { Alignments::unknown() });
@@ -124,7 +106,7 @@ impl ReadCollector<'_, '_> {
     fn implied_do_index(
         &self,
         implied: &ImpliedDo,
-        placement: ConstructorAlignment,
+        placement: Placement,
         position: &Index,
         symbol: SymbolId,
     ) -> Option<Index> {
@@ -145,14 +127,9 @@ impl ReadCollector<'_, '_> {
 
     /// Returns the step of an implied DO if it is a constant equal to the stride of the section on the left side.
     fn matching_step(&self, implied: &ImpliedDo, left: &SectionStart) -> Option<i64> {
-        let step = match &implied.step {
-            Some(step) => single_value(&self.evaluator.evaluate(step))?.form.as_constant()?,
-            None => 1,
-        };
-        let stride = match &left.stride {
-            Some(stride) => single_value(stride)?.form.as_constant()?,
-            None => 1,
-        };
+        let constant = |values: &[Index]| single_value(values)?.form.as_constant();
+        let step = implied.step.as_ref().map_or(Some(1), |step| constant(&self.evaluator.evaluate(step)))?;
+        let stride = left.stride.as_deref().map_or(Some(1), constant)?;
         (step == stride).then_some(step)
     }
 
@@ -162,9 +139,9 @@ impl ReadCollector<'_, '_> {
         if !has_unit_step || implied.items.iter().any(|item| matches!(item.kind, ExpressionKind::ImpliedDo(_))) {
             return None;
         }
-        let turns = self.range_length(&implied.lower, &implied.upper)?;
+        let iterations = self.range_length(&implied.lower, &implied.upper)?;
         let items = i64::try_from(implied.items.len()).ok()?;
-        Index::constant(0).plus_scaled(&turns, items)
+        Index::constant(0).plus_scaled(&iterations, items)
     }
 
     fn section_length(&self, value: &Expression) -> Option<Index> {
@@ -173,25 +150,17 @@ impl ReadCollector<'_, '_> {
         let classes = context.resolved.classify(context.tree, context.statement, reference);
         let mut dimensions = self.dimensions(reference, &classes);
         dimensions.retain(|dimension| dimension.is_section());
-        match dimensions.as_slice() {
-            [dimension] => match dimension.kind {
-                DimensionKind::Section(
-                    SectionStart { stride: None, .. },
-                    Some(Section { lower: Some(lower), upper: Some(upper), .. }),
-                ) => self.range_length(lower, upper),
-                DimensionKind::Section(..)
-                | DimensionKind::Vector(_)
-                | DimensionKind::Index(_)
-                | DimensionKind::Unknown(_) => None,
-            },
-            _ => None,
-        }
+        let [dimension] = dimensions.as_slice() else { return None };
+        let DimensionKind::Section(SectionStart { stride: None, .. }, Some(section)) = dimension.kind else {
+            return None;
+        };
+        self.range_length(section.lower.as_deref()?, section.upper.as_deref()?)
     }
 
     /// Returns `upper - lower + 1`, the number of indices from `lower` to `upper`.
     fn range_length(&self, lower: &Expression, upper: &Expression) -> Option<Index> {
-        let (lower, upper) =
-            (single_value(&self.evaluator.evaluate(lower))?, single_value(&self.evaluator.evaluate(upper))?);
+        let lower = single_value(&self.evaluator.evaluate(lower))?;
+        let upper = single_value(&self.evaluator.evaluate(upper))?;
         upper.plus_scaled(&lower, -1)?.plus_scaled(&Index::constant(1), 1)
     }
 
@@ -228,15 +197,10 @@ impl ReadCollector<'_, '_> {
 /// Returns a symbolic index that stands for the index of the assigned element in section number `axis` of the left
 /// side. The index is recorded as depending on the implied DO variable `symbol`.
 fn axis_index(axis: usize, symbol: SymbolId) -> Index {
-    Index::opaque(
-        OpaqueKey::LeftSection(axis),
-        OpaqueDependencies { variables: [symbol].into(), ..OpaqueDependencies::default() },
-    )
+    let dependencies = OpaqueDependencies { variables: [symbol].into(), ..OpaqueDependencies::default() };
+    Index::opaque(OpaqueKey::LeftSection(axis), dependencies)
 }
 
 fn single_value(values: &[Index]) -> Option<Index> {
-    match values {
-        [value] => Some(value.clone()),
-        _ => None,
-    }
+    if let [value] = values { Some(value.clone()) } else { None }
 }

@@ -46,10 +46,7 @@ pub enum Coordinate {
 impl Coordinate {
     /// Returns the loop variable or section that the subscript varies with, or `None` for an absolute index.
     pub fn axis(&self) -> Option<Axis> {
-        match self {
-            Coordinate::Relative(axis, _) => Some(*axis),
-            Coordinate::Absolute(_) => None,
-        }
+        if let Coordinate::Relative(axis, _) = self { Some(*axis) } else { None }
     }
 }
 
@@ -94,6 +91,11 @@ impl LeftSide {
     pub fn bases(&self) -> impl Iterator<Item = (usize, &BasedIndex)> {
         let subscripts = self.written.iter().flat_map(|target| &target.subscripts);
         subscripts.enumerate().filter_map(|(dimension, subscript)| Some((dimension, subscript.based.as_ref()?)))
+    }
+
+    /// Returns the loop variable or section of the subscript in a dimension (from 1).
+    pub fn axis(&self, dimension: usize) -> Option<Axis> {
+        self.subscripts.get(dimension - 1).copied().flatten()
     }
 
     /// Returns the offset of `axis` on the left side, such as 1 for `i` in `b(i+1)`. Returns 0 if the left side does
@@ -233,7 +235,8 @@ pub(super) fn classify_reference(
     classify_with_fallback(values, root, contribution, reads, &mut |_| None)
 }
 
-/// Like [`classify_reference`], but `fallback` may supply the index of a dimension whose subscript cannot be classified.
+/// Like [`classify_reference`], but `fallback` may supply the index of a dimension whose subscript cannot be
+/// classified.
 pub(super) fn classify_with_fallback(
     values: &ValueContext<'_>,
     root: FlowPosition,
@@ -261,21 +264,16 @@ pub(super) fn classify_with_fallback(
         before.push(possible);
     }
     let subscripts: Vec<WrittenSubscript> = read.subscripts.iter().map(WrittenSubscript::new).collect();
-    let mut distinct_coordinates: SmallVec<[Vec<Coordinate>; 1]> = SmallVec::new();
+    let mut distinct: SmallVec<[Vec<Coordinate>; 1]> = SmallVec::new();
     for combination in combinations {
         // Drop every combination that includes a boundary value.
-        let Some(coordinates) = combination.into_iter().map(|(coordinate, _)| coordinate).collect::<Option<Vec<_>>>()
-        else {
-            continue;
-        };
-        if !distinct_coordinates.contains(&coordinates) {
-            distinct_coordinates.push(coordinates);
+        let coordinates: Option<Vec<_>> = combination.into_iter().map(|(coordinate, _)| coordinate).collect();
+        if let Some(coordinates) = coordinates.filter(|coordinates| !distinct.contains(coordinates)) {
+            distinct.push(coordinates);
         }
     }
     // There is usually one read, which then needs no copy.
-    for (subscripts, coordinates) in
-        std::iter::repeat_n(subscripts, distinct_coordinates.len()).zip(distinct_coordinates)
-    {
+    for (subscripts, coordinates) in std::iter::repeat_n(subscripts, distinct.len()).zip(distinct) {
         reads.push(ClassifiedRead {
             coordinates,
             subscripts,
@@ -292,13 +290,8 @@ pub(super) fn classify_with_fallback(
 
 /// Returns the unconstrained index that stands in for a subscript that cannot be classified.
 fn any_index(subscript: &Subscript) -> AbsoluteIndex {
-    let form = match &subscript.kind {
-        SubscriptKind::Index(values) => values.first().map(|value| value.form.clone()),
-        SubscriptKind::Window(_)
-        | SubscriptKind::Aligned { .. }
-        | SubscriptKind::Other(_)
-        | SubscriptKind::Unaligned(_) => None,
-    };
+    let values: &[Index] = if let SubscriptKind::Index(values) = &subscript.kind { values } else { &[] };
+    let form = values.first().map(|value| value.form.clone());
     let span_atom = || IndexSum::atom(IndexAtom::Opaque(OpaqueKey::Unclassified(subscript.span).into()));
     AbsoluteIndex { form: form.unwrap_or_else(span_atom), encoded: None }
 }
@@ -317,22 +310,19 @@ fn extend_combinations(
     }
     let origins = |subscript: &SubscriptValues| subscript.values.iter().map(|&(_, origin)| origin).collect::<Vec<_>>();
     let mut is_paired = Vec::with_capacity(before.len());
-    for earlier_subscript in before {
-        is_paired.push(match are_paired(&origins(earlier_subscript), &origins(possible)) {
-            _ if earlier_subscript.are_all_read || possible.are_all_read => false,
+    for earlier in before {
+        is_paired.push(match are_paired(&origins(earlier), &origins(possible)) {
+            _ if earlier.are_all_read || possible.are_all_read => false,
             Some(is_paired) => is_paired,
             // One of them has a single interior value, which occurs with each value of the other.
-            None if earlier_subscript.interior_count() <= 1 || possible.interior_count() <= 1 => false,
+            None if earlier.interior_count() <= 1 || possible.interior_count() <= 1 => false,
             None => return None,
         });
     }
     for combination in std::mem::take(combinations) {
         for (coordinate, origin) in &possible.values {
-            if is_paired
-                .iter()
-                .zip(&combination)
-                .all(|(&is_paired, (_, earlier_origin))| !is_paired || earlier_origin == origin)
-            {
+            let mut pairs = is_paired.iter().zip(&combination);
+            if pairs.all(|(&is_paired, (_, earlier_origin))| !is_paired || earlier_origin == origin) {
                 let mut extended = combination.clone();
                 extended.push((coordinate.clone(), *origin));
                 combinations.push(extended);
@@ -366,8 +356,7 @@ pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
     if let [reference] = references.as_slice() {
         left.array = Some(reference.array.clone());
         let subscripts = reference.subscripts.iter().map(WrittenSubscript::new).collect();
-        left.written =
-            Some(WrittenReference { span: written_span(unit.values.tree, span, reference, target), subscripts });
+        left.written = Some(WrittenReference { span: written_span(tree, span, reference, target), subscripts });
     }
     for subscript in references.iter().flat_map(|reference| &reference.subscripts) {
         let possible_coordinates: Result<Vec<Coordinate>, Reason> = match &subscript.kind {
@@ -412,15 +401,8 @@ fn written_span(tree: &Tree, statement: Span, reference: &ArrayReference, target
 
 /// Whether an induction variable of the loops around a position occurs in a subscript, in whatever form.
 fn varies_with_loop(values: &ValueContext<'_>, position: FlowPosition, subscript: &Subscript) -> bool {
-    match &subscript.kind {
-        SubscriptKind::Index(indices) => {
-            indices.iter().flat_map(Index::variables).any(|symbol| values.is_loop_counter(position, symbol))
-        }
-        SubscriptKind::Window(_)
-        | SubscriptKind::Aligned { .. }
-        | SubscriptKind::Other(_)
-        | SubscriptKind::Unaligned(_) => false,
-    }
+    let SubscriptKind::Index(indices) = &subscript.kind else { return false };
+    indices.iter().flat_map(Index::variables).any(|symbol| values.is_loop_counter(position, symbol))
 }
 
 /// The possible values of a subscript.
@@ -446,12 +428,8 @@ impl SubscriptValues {
     }
 
     fn single(coordinate: Coordinate) -> Self {
-        SubscriptValues {
-            values: smallvec![(Some(coordinate), None)],
-            are_all_read: false,
-            is_direct: false,
-            has_boundary_value: false,
-        }
+        let values = smallvec![(Some(coordinate), None)];
+        SubscriptValues { values, are_all_read: false, is_direct: false, has_boundary_value: false }
     }
 }
 
@@ -470,13 +448,8 @@ pub(super) fn classify_subscript(
         SubscriptKind::Index(values) => classify_alternatives(values, classify_value),
         SubscriptKind::Window(values) => {
             let classify_element = |value: &Index| Ok((Some(classify_value(value)?), None));
-            let alternatives = values.iter().map(classify_element).collect::<Result<_, Reason>>()?;
-            Ok(SubscriptValues {
-                values: alternatives,
-                are_all_read: true,
-                is_direct: false,
-                has_boundary_value: false,
-            })
+            let values = values.iter().map(classify_element).collect::<Result<_, Reason>>()?;
+            Ok(SubscriptValues { values, are_all_read: true, is_direct: false, has_boundary_value: false })
         }
         SubscriptKind::Aligned { axis, offset } => {
             Ok(SubscriptValues::single(Coordinate::Relative(Axis::Section(*axis), (*offset)?)))
@@ -490,26 +463,21 @@ fn classify_alternatives(
     values: &[Index],
     classify_value: impl Fn(&Index) -> Result<Coordinate, Reason>,
 ) -> Result<SubscriptValues, Reason> {
-    let is_direct = matches!(values, [value] if !value.derivation.is_computed);
     if let [value] = values {
-        let alternatives = smallvec![(Some(classify_value(value)?), value.derivation.origin)];
-        return Ok(SubscriptValues {
-            values: alternatives,
-            are_all_read: false,
-            is_direct,
-            has_boundary_value: value.derivation.at_border,
-        });
+        let values = smallvec![(Some(classify_value(value)?), value.derivation.origin)];
+        let (is_direct, has_boundary_value) = (!value.derivation.is_computed, value.derivation.at_border);
+        return Ok(SubscriptValues { values, are_all_read: false, is_direct, has_boundary_value });
     }
     let results: Vec<(Result<Coordinate, Reason>, &Index)> =
         values.iter().map(|value| (classify_value(value), value)).collect();
     let moves = |result: &Result<Coordinate, Reason>| matches!(result, Ok(Coordinate::Relative(..)));
     let any_moves = results.iter().any(|(result, _)| moves(result));
     let mut alternatives = SmallVec::new();
-    let mut leaves_out = false;
+    let mut has_boundary_value = false;
     let by_data = |value: &Index| value.derivation.selection == IndexSelection::Data;
     let any_moves_by_data = results.iter().any(|(result, value)| moves(result) && by_data(value));
     for (result, value) in results {
-        leaves_out |= value.derivation.at_border;
+        has_boundary_value |= value.derivation.at_border;
         let is_at_border = match value.derivation.selection {
             IndexSelection::Always => !any_moves_by_data,
             IndexSelection::Border => true,
@@ -517,13 +485,13 @@ fn classify_alternatives(
         };
         match result {
             Ok(Coordinate::Absolute(_)) | Err(Reason::SymbolicOffset) if any_moves && is_at_border => {
-                leaves_out = true;
+                has_boundary_value = true;
                 alternatives.push((None, value.derivation.origin));
             }
             result => alternatives.push((Some(result?), value.derivation.origin)),
         }
     }
-    Ok(SubscriptValues { values: alternatives, are_all_read: false, is_direct, has_boundary_value: leaves_out })
+    Ok(SubscriptValues { values: alternatives, are_all_read: false, is_direct: false, has_boundary_value })
 }
 
 /// Classifies one possible value of a subscript as an offset or an absolute index.
@@ -536,34 +504,30 @@ fn classify_index(
     constant_name: Option<&str>,
 ) -> Result<Coordinate, Reason> {
     let common = values.common_loop(root, read);
-    let mut relative = values
-        .flow
-        .induction_variables(common)
-        .filter(|(_, variable)| index.variables().any(|symbol| symbol == variable.symbol));
+    let counters = values.flow.induction_variables(common);
+    let mut relative = counters.filter(|(_, variable)| index.variables().any(|symbol| symbol == variable.symbol));
     let Some((id, variable)) = relative.next() else {
         return classify_absolute(values, read, common, index, constant_name);
     };
-    if relative.next().is_some() {
-        return Err(if index.inside.indirect { Reason::IndirectIndex } else { Reason::NonNeighbourIndex });
-    }
     if index.inside.indirect {
         return Err(Reason::IndirectIndex);
     }
-    if index.form.coefficient(&IndexAtom::Variable(variable.symbol)) != 1 {
+    if relative.next().is_some() || index.form.coefficient(&IndexAtom::Variable(variable.symbol)) != 1 {
         return Err(Reason::NonNeighbourIndex);
     }
     if index.form.single_term().is_none() {
         let is_inside = index.inside.variables.contains(&variable.symbol);
         return Err(if is_inside { Reason::NonNeighbourIndex } else { Reason::SymbolicOffset });
     }
-    let earlier = match distance.iter().find(|(loop_id, _)| *loop_id == id) {
-        None => 0,
-        Some((_, Some(iterations))) => *iterations,
-        Some((_, None)) => return Err(Reason::LoopVaryingIndex),
-    };
+    let earlier = iterations_of(distance, id).ok_or(Reason::LoopVaryingIndex)?;
     let shift = variable.change_over(earlier).ok_or(Reason::LoopVaryingIndex)?;
     let offset = index.form.constant_term().checked_sub(shift).ok_or(Reason::NonNeighbourIndex)?;
     Ok(Coordinate::Relative(Axis::Variable(variable.symbol), offset))
+}
+
+/// Returns the number of iterations of one loop in an iteration distance, or `None` if that number varies.
+pub(super) fn iterations_of(distance: &[(LoopId, Option<i64>)], id: LoopId) -> Option<i64> {
+    distance.iter().find(|(loop_id, _)| *loop_id == id).map_or(Some(0), |&(_, iterations)| iterations)
 }
 
 /// Classifies an index that has no induction variable of the loops around both the read and the root. The index is

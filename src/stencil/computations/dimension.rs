@@ -18,6 +18,13 @@ pub(super) struct SectionStart {
     pub stride: Option<Vec<Index>>,
 }
 
+impl SectionStart {
+    /// Creates the start of a section that does not simply begin at the lower bound of its dimension.
+    pub(super) fn explicit(lower: Option<Vec<Index>>, stride: Option<Vec<Index>>) -> Self {
+        SectionStart { lower, is_lower_omitted: false, has_unknown_lower_bound: false, stride }
+    }
+}
+
 /// One dimension of a reference to an array.
 #[derive(Debug)]
 pub(super) struct ReferenceDimension<'e> {

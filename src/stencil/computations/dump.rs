@@ -26,11 +26,8 @@ fn write_computations(text: &mut String, tree: &Tree, computations: &[Computatio
                     writeln!(text, "  {} ({}{once_suffix}):", access.spelling, access.kind)?;
                     for read in &access.reads {
                         let (_, location, _) = tree.source.texts.locate(read.span);
-                        let offsets: Vec<String> = read
-                            .offsets
-                            .iter()
-                            .map(|offset| offset.map_or("*".to_string(), |offset| offset.to_string()))
-                            .collect();
+                        let offset_text = |offset: &Option<i64>| offset.map_or("*".to_owned(), |code| code.to_string());
+                        let offsets: Vec<String> = read.offsets.iter().map(offset_text).collect();
                         writeln!(text, "    ({}) at {}:{}", offsets.join(", "), location.line, location.column)?;
                     }
                 }

@@ -7,13 +7,11 @@
 use camfort_semantics::flow::FlowPosition;
 use camfort_source::Span;
 
-use super::Computation;
-use super::Reason;
 use super::contribution::{Contribution, Root};
-use super::coordinate::{Axis, Coordinate, classify_reference, classify_subscript};
-use super::relative;
+use super::coordinate::{Axis, Coordinate, classify_reference, classify_subscript, iterations_of};
 use super::subscript::{ArrayReference, Subscript, SubscriptKind};
 use super::unit::UnitContext;
+use super::{Computation, Reason, relative};
 use crate::indices::{Distance, IndexAtom, IndexSum, ValueContext};
 
 /// The class of one subscript by its form, such as `i + c` or `f * i + c`.
@@ -71,17 +69,15 @@ pub(super) fn survey_computation(unit: &UnitContext<'_>, root: &Root) -> SurveyC
 /// Returns the reads of one reference: several if an index has several values.
 fn survey_reads(values: &ValueContext<'_>, root: FlowPosition, contribution: &Contribution) -> Vec<SurveyRead> {
     let read: &ArrayReference = &contribution.read;
-    let formed = |indices| SurveyRead { indices, span: read.span, ordinal: read.ordinal };
+    let survey_read = |indices| SurveyRead { indices, span: read.span, ordinal: read.ordinal };
     let mut classified = Vec::new();
     let Err((reason, blamed_span)) = classify_reference(values, root, contribution, &mut classified) else {
         let form_of = |coordinate| match coordinate {
             Coordinate::Relative(axis, offset) => IndexForm::Neighbour(axis, offset),
             Coordinate::Absolute(index) => IndexForm::Absolute(index.form),
         };
-        return classified
-            .into_iter()
-            .map(|read| formed(read.coordinates.into_iter().map(form_of).collect()))
-            .collect();
+        let forms = classified.into_iter().map(|read| read.coordinates.into_iter().map(form_of).collect());
+        return forms.map(survey_read).collect();
     };
     let path = FlowPath { root, read: contribution.position, distance: Distance::from_slice(&contribution.distance) };
     let mut indices: Vec<IndexForm> =
@@ -94,7 +90,7 @@ fn survey_reads(values: &ValueContext<'_>, root: FlowPosition, contribution: &Co
             *index = IndexForm::Other(reason);
         }
     }
-    vec![formed(indices)]
+    vec![survey_read(indices)]
 }
 
 /// Returns the form of each subscript on the left side of a root assignment, or `None` if the left side is a scalar.
@@ -139,11 +135,7 @@ fn affine_form(values: &ValueContext<'_>, path: &FlowPath, subscript: &Subscript
     let (IndexAtom::Variable(symbol), factor) = index.form.single_term()? else { return None };
     let common = values.common_loop(path.root, path.read);
     let (id, variable) = values.flow.induction_variables(common).find(|(_, variable)| variable.symbol == *symbol)?;
-    let earlier = match path.distance.iter().find(|&&(loop_id, _)| loop_id == id) {
-        None => 0,
-        Some(&(_, iterations)) => iterations?,
-    };
-    let shift = variable.change_over(earlier)?.checked_mul(factor)?;
+    let shift = variable.change_over(iterations_of(&path.distance, id)?)?.checked_mul(factor)?;
     let offset = index.form.constant_term().checked_sub(shift)?;
     (factor != 1).then_some(IndexForm::Affine(Axis::Variable(*symbol), factor, offset))
 }

@@ -168,9 +168,9 @@ pub(super) struct ReadSummaries<'t> {
 impl<'t> ReadSummaries<'t> {
     /// Creates the lookup of read summaries for a file. `library` supplies the summaries of procedures in other files.
     pub(super) fn new(procedures: &'t FileProcedures<'t>, library: &'t dyn SummaryLibrary) -> Self {
-        let bounds = LowerBounds::new(procedures.tree, procedures.resolved);
-        let (summaries, subroutine_summaries) = (Summaries::default(), Summaries::default());
-        ReadSummaries { procedures, library, lower_bounds: bounds, function_summaries: summaries, subroutine_summaries }
+        let lower_bounds = LowerBounds::new(procedures.tree, procedures.resolved);
+        let (function_summaries, subroutine_summaries) = (Summaries::default(), Summaries::default());
+        ReadSummaries { procedures, library, lower_bounds, function_summaries, subroutine_summaries }
     }
 
     /// Returns the reads of the function that a symbol denotes.
@@ -197,12 +197,10 @@ impl<'t> ReadSummaries<'t> {
     pub(super) fn subroutine_reads_at(&self, location: ProcedureLocation<'_>) -> Option<Arc<SubroutineReads>> {
         match location {
             ProcedureLocation::ThisFile(unit) => self.subroutine_summary(unit),
-            ProcedureLocation::OtherFile { file, module, name } => self
-                .library
-                .file_summaries(file)?
-                .subroutines
-                .get(&(module.map(str::to_owned), name.to_owned()))
-                .cloned(),
+            ProcedureLocation::OtherFile { file, module, name } => {
+                let summaries = self.library.file_summaries(file)?;
+                summaries.subroutines.get(&(module.map(str::to_owned), name.to_owned())).cloned()
+            }
         }
     }
 }

@@ -68,19 +68,19 @@ use reads::is_array_valued;
 use roots::ExtraAssignments;
 use unit::UnitContext;
 
-/// Returns all computations of a file in source order: the roots, and the assignments in `specified_statements`, which are those with
-/// a specification. `library` supplies the summaries of functions in other files.
+/// Returns all computations of a file in source order: the roots, and the `specified` assignments, which have a
+/// specification. `library` supplies the summaries of functions in other files.
 pub fn computations(
     tree: &Tree,
     resolved: &Resolved,
     paper: bool,
-    specified_statements: &BTreeSet<StatementId>,
+    specified: &BTreeSet<StatementId>,
     library: &dyn SummaryLibrary,
 ) -> Vec<Computation> {
     let may_be_root = |id| may_be_in_root(tree, resolved, paper, id) || !paper && may_have_offset(tree, id);
     let is_needed =
-        |statements: &[StatementId]| statements.iter().any(|&id| specified_statements.contains(&id) || may_be_root(id));
-    computations_of_units(tree, resolved, paper, specified_statements, library, is_needed)
+        |statements: &[StatementId]| statements.iter().any(|&id| specified.contains(&id) || may_be_root(id));
+    computations_of_units(tree, resolved, paper, specified, library, is_needed)
 }
 
 /// Returns the roots of a file in source order, with only DO variables and sections as origins.
@@ -93,37 +93,33 @@ pub fn loop_computations(
     let mut computations = Vec::new();
     let is_needed = |statements: &[StatementId]| statements.iter().any(|&id| may_be_in_root(tree, resolved, paper, id));
     for_each_unit(tree, resolved, paper, library, is_needed, |unit| {
-        computations.extend(
-            unit.describe_roots(ExtraAssignments::Requested(&BTreeSet::new()), |root| {
-                describe_computation(unit, None, root, false)
-            })
-            .0,
-        );
+        let describe = |root: &Root| describe_computation(unit, None, root, false);
+        computations.extend(unit.describe_roots(ExtraAssignments::Requested(&BTreeSet::new()), describe).0);
     });
     computations.sort_by_key(|computation: &Computation| computation.statement);
     computations
 }
 
-/// Returns the [`computations`] of the program units that hold a `specified_statements` statement. No other unit is analysed.
+/// Returns the [`computations`] of the program units that hold a `specified` statement. No other unit is analysed.
 pub fn specified_computations(
     tree: &Tree,
     resolved: &Resolved,
     paper: bool,
-    specified_statements: &BTreeSet<StatementId>,
+    specified: &BTreeSet<StatementId>,
     library: &dyn SummaryLibrary,
 ) -> Vec<Computation> {
-    if specified_statements.is_empty() {
+    if specified.is_empty() {
         return Vec::new();
     }
-    let is_needed = |statements: &[StatementId]| statements.iter().any(|id| specified_statements.contains(id));
-    computations_of_units(tree, resolved, paper, specified_statements, library, is_needed)
+    let is_needed = |statements: &[StatementId]| statements.iter().any(|id| specified.contains(id));
+    computations_of_units(tree, resolved, paper, specified, library, is_needed)
 }
 
 fn computations_of_units(
     tree: &Tree,
     resolved: &Resolved,
     paper: bool,
-    specified_statements: &BTreeSet<StatementId>,
+    specified: &BTreeSet<StatementId>,
     library: &dyn SummaryLibrary,
     is_needed: impl Fn(&[StatementId]) -> bool,
 ) -> Vec<Computation> {
@@ -132,18 +128,16 @@ fn computations_of_units(
     for_each_unit(tree, resolved, paper, library, is_needed, |unit| {
         let flow = unit.values.flow;
         let (Some(&first), Some(&last)) = (flow.statements.first(), flow.statements.last()) else { return };
-        let positions =
-            specified_statements.range(first..=last).filter_map(|&statement| flow.position(statement)).collect();
+        let positions = specified.range(first..=last).filter_map(|&statement| flow.position(statement)).collect();
         let origins = (!paper).then(|| Origins::new(unit, &grids));
-        let describe =
-            |root: &Root| describe_computation(unit, origins.as_ref(), root, !specified_statements.is_empty());
+        let describe = |root: &Root| describe_computation(unit, origins.as_ref(), root, !specified.is_empty());
         let (roots, covered_positions) = unit.describe_roots(ExtraAssignments::Requested(&positions), describe);
         computations.extend(roots);
         if !paper {
             computations.extend(unit.origin_roots(covered_positions, describe));
         }
     });
-    // A wanted assignment may also be the root of an origin.
+    // A specified assignment may also be the root of an origin.
     computations.sort_by_key(|computation: &Computation| (computation.statement, !computation.is_root));
     computations.dedup_by_key(|computation| computation.statement);
     computations
@@ -160,8 +154,8 @@ pub fn survey_computations(
     let mut computations = Vec::new();
     let is_needed = |statements: &[StatementId]| statements.iter().any(|&id| may_be_in_root(tree, resolved, paper, id));
     for_each_unit(tree, resolved, paper, library, is_needed, |unit| {
-        computations
-            .extend(unit.describe_roots(ExtraAssignments::FixedReads, |root| forms::survey_computation(unit, root)).0);
+        let describe = |root: &Root| forms::survey_computation(unit, root);
+        computations.extend(unit.describe_roots(ExtraAssignments::FixedReads, describe).0);
     });
     computations.sort_by_key(|entry: &SurveyComputation| entry.computation.statement);
     computations

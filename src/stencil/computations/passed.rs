@@ -43,13 +43,10 @@ impl ReadCollector<'_, '_> {
     /// Records the non-local arrays that a callee in this file reads.
     pub(super) fn record_nonlocal_reads(&mut self, reference: &Reference) {
         let context = self.context();
-        if let Some(list) =
-            reference.parts.last().and_then(|last| last.lists.first()).filter(|_| !self.values().paper_mode)
-        {
-            self.record_nonlocal_arrays(
-                self.unit.functions.procedures.candidate_callees(context.statement, reference),
-                list.span,
-            );
+        let list = reference.parts.last().and_then(|last| last.lists.first());
+        if let Some(list) = list.filter(|_| !self.values().paper_mode) {
+            let callees = self.unit.functions.procedures.candidate_callees(context.statement, reference);
+            self.record_nonlocal_arrays(callees, list.span);
         }
     }
 
@@ -60,21 +57,15 @@ impl ReadCollector<'_, '_> {
         let arrays = self.unit.functions.procedures.nonlocal_arrays(context.statement, procedures);
         for ((symbol, components), ordinal) in arrays.into_iter().zip(1..) {
             let names = std::iter::once(context.resolved.symbol(symbol).name).chain(components.iter().copied());
-            self.reads.push(ArrayReference {
-                spelling: names.map(|name| context.tree.names.text(name)).collect::<Vec<_>>().join("%"),
-                array: ArrayKey { symbol, components },
-                span,
-                ordinal,
-                statement: context.statement,
-                subscripts: vec![Subscript::new(SubscriptKind::Other(Reason::ProcedureInFlow), span)],
-                is_known_array: true,
-                is_passed_to_unknown: true,
-                is_factor: false,
-            });
+            let spelling = names.map(|name| context.tree.names.text(name)).collect::<Vec<_>>().join("%");
+            let subscripts = vec![Subscript::new(SubscriptKind::Other(Reason::ProcedureInFlow), span)];
+            let read =
+                ArrayReference::new(ArrayKey { symbol, components }, spelling, span, context.statement, subscripts);
+            self.reads.push(ArrayReference { ordinal, is_passed_to_unknown: true, ..read });
         }
     }
 
-    /// Marks the read of an actual argument as passed to a procedure with unknown reads. Only `self.found[from..]` is
+    /// Marks the read of an actual argument as passed to a procedure with unknown reads. Only `self.reads[from..]` is
     /// searched for the read.
     pub(super) fn mark_passed_to_unknown(&mut self, from: usize, argument: &Expression) {
         let Some(passed_array) = self.passed_array(argument) else { return };
@@ -122,15 +113,14 @@ impl ReadCollector<'_, '_> {
             // Generic resolution selects a procedure whose dummy argument has the rank of the actual one (clause
             // 15.5.5.2).
             SymbolKind::Generic { .. } => DummyRank::Scalar,
-            _ => match self.unit.functions.procedures.dummies_of(function) {
-                Some(dummies) => {
-                    let names = dummies.iter().map(|(name, _)| *name);
-                    let dummy_position = item.dummy_index(position, names, &context.tree.names);
-                    let dummy = dummy_position.and_then(|index| dummies.get(index));
-                    dummy.map_or(DummyRank::Unknown, |&(_, is_array)| classify_dummy(is_array))
-                }
-                None => DummyRank::Unknown,
-            },
+            _ => {
+                let Some(dummies) = self.unit.functions.procedures.dummies_of(function) else {
+                    return DummyRank::Unknown;
+                };
+                let names = dummies.iter().map(|(name, _)| *name);
+                let dummy = item.dummy_index(position, names, &context.tree.names).and_then(|index| dummies.get(index));
+                dummy.map_or(DummyRank::Unknown, |&(_, is_array)| classify_dummy(is_array))
+            }
         }
     }
 

@@ -7,7 +7,7 @@ use camfort_semantics::names::ExpressionContext;
 use super::dimension::SectionStart;
 use super::subscript::ArrayReference;
 use super::unit::UnitContext;
-use crate::indices::{Evaluator, ValueContext};
+use crate::indices::{Bindings, Evaluator, ValueContext};
 
 /// Collects the array reads of one assignment.
 pub(super) struct ReadCollector<'a, 't> {
@@ -25,13 +25,16 @@ pub(super) struct ReadCollector<'a, 't> {
 impl<'a, 't> ReadCollector<'a, 't> {
     /// Creates a reader for the statement at a position, with no sections of the left side recorded yet.
     pub(super) fn new(unit: &'a UnitContext<'t>, position: FlowPosition) -> Self {
-        ReadCollector {
-            unit,
-            evaluator: Evaluator::new(&unit.values, position),
-            axes: Vec::new(),
-            reads: Vec::new(),
-            inlining_depth: 0,
-        }
+        let evaluator = Evaluator::new(&unit.values, position);
+        ReadCollector { unit, evaluator, axes: Vec::new(), reads: Vec::new(), inlining_depth: 0 }
+    }
+
+    /// Creates an empty reader for a part of the same statement, in which the variables in `bindings` have those
+    /// values.
+    pub(super) fn with_bindings<'b>(&'b self, bindings: &'b Bindings) -> ReadCollector<'b, 't> {
+        let evaluator = Evaluator { bindings: Some(bindings), ..self.evaluator };
+        let ReadCollector { unit, inlining_depth, .. } = *self;
+        ReadCollector { unit, evaluator, axes: self.axes.clone(), reads: Vec::new(), inlining_depth }
     }
 
     pub(super) fn values(&self) -> &'a ValueContext<'t> {

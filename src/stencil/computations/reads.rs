@@ -25,7 +25,7 @@ use super::dimension::{DimensionKind, ReferenceDimension};
 use super::reader::ReadCollector;
 use super::subscript::{ArrayReference, Subscript, SubscriptKind, spelling};
 use super::unit::UnitContext;
-use crate::indices::{Evaluator, Index, OpaqueDependencies, OpaqueKey};
+use crate::indices::{Evaluator, Index, OpaqueKey};
 
 /// Returns the array references of an assignment. The first list has the array that it writes, if any; in paper mode,
 /// it has one entry per subscripted part. The second has the reads in the right side and in the subscripts of both
@@ -118,20 +118,10 @@ impl ReadCollector<'_, '_> {
         let mut bindings = self.evaluator.bindings.cloned().unwrap_or_default();
         if let Some(symbol) = context.resolved.symbol_at(context.statement, implied.variable.name) {
             let name = context.tree.names.text(implied.variable.name);
-            let counter_value = Index::opaque(
-                OpaqueKey::ImpliedDo(name.to_owned()),
-                OpaqueDependencies { runs_over: true, ..OpaqueDependencies::default() },
-            );
+            let counter_value = Index::several(OpaqueKey::ImpliedDo(name.to_owned()));
             bindings.insert(canonical_symbol(context.resolved, symbol), vec![counter_value]);
         }
-        let evaluator = Evaluator { bindings: Some(&bindings), ..self.evaluator };
-        let mut reader = ReadCollector {
-            unit: self.unit,
-            evaluator,
-            axes: self.axes.clone(),
-            reads: Vec::new(),
-            inlining_depth: self.inlining_depth,
-        };
+        let mut reader = self.with_bindings(&bindings);
         implied.items.iter().for_each(|item| reader.collect_expression(item, alignments));
         let reads = reader.reads;
         self.reads.extend(reads);
@@ -167,8 +157,8 @@ impl ReadCollector<'_, '_> {
         let passes_through = self.values().paper_mode || self.is_elemental(reference);
         for (part, class) in reference.parts.iter().zip(classes) {
             let is_function = matches!(class, PartClass::Function | PartClass::Unknown) && !passes_through;
-            let unclear = Alignments::unknown();
-            let argument_alignments = if is_function { &unclear } else { alignments };
+            let unknown = Alignments::unknown();
+            let argument_alignments = if is_function { &unknown } else { alignments };
             for list in part.all_lists() {
                 if class == PartClass::Function && is_function {
                     let function = std::ptr::eq(part, &reference.parts[0]).then_some(part.name.name);
@@ -270,28 +260,17 @@ impl ReadCollector<'_, '_> {
         if classes.iter().any(|class| matches!(class, PartClass::Function | PartClass::StructureConstructor)) {
             return false;
         }
-        let array = |key, parts: &[Part], subscripts, declared| ArrayReference {
-            array: key,
-            spelling: spelling(context, parts),
-            span,
-            ordinal: 0,
-            statement: context.statement,
-            subscripts,
-            is_known_array: declared,
-            is_passed_to_unknown: false,
-            is_factor: false,
+        let array = |key, parts: &[Part], subscripts, is_known_array| ArrayReference {
+            is_known_array,
+            ..ArrayReference::new(key, spelling(context, parts), span, context.statement, subscripts)
         };
         if self.values().paper_mode {
             let parts = reference.parts.iter().zip(&classes).enumerate();
             let arrays = parts.filter(|(_, (part, class))| is_array(class) || is_unknown((part, class)));
             for (index, (part, class)) in arrays {
                 let subscripts = paper_subscripts(&self.evaluator, part, class);
-                self.reads.push(array(
-                    ArrayKey::new(symbol, &reference.parts[..=index]),
-                    std::slice::from_ref(part),
-                    subscripts,
-                    is_array(class),
-                ));
+                let key = ArrayKey::new(symbol, &reference.parts[..=index]);
+                self.reads.push(array(key, std::slice::from_ref(part), subscripts, is_array(class)));
             }
             let lists = reference.parts.iter().flat_map(|part| part.all_lists());
             lists.for_each(|list| self.collect_arguments(list, alignments));
@@ -334,27 +313,25 @@ impl ReadCollector<'_, '_> {
         true
     }
 
-    /// Moves the reads in `self.found[from..]` from the statement that evaluates their subscripts to the statement that
+    /// Moves the reads in `self.reads[from..]` from the statement that evaluates their subscripts to the statement that
     /// uses them. A subscript whose value may differ between the two becomes an unknown fixed index, or a loop-varying
     /// index if a loop encloses both statements.
-    fn move_reads_to_use(&mut self, from: usize, evaluation_position: FlowPosition, position: FlowPosition) {
+    fn move_reads_to_use(&mut self, from: usize, use_position: FlowPosition, position: FlowPosition) {
         let values = self.values();
-        let no_loop = values.common_loop(evaluation_position, position).is_none();
+        let no_loop = values.common_loop(use_position, position).is_none();
         for subscript in self.reads[from..].iter_mut().flat_map(|read| &mut read.subscripts) {
             let (SubscriptKind::Index(indices) | SubscriptKind::Window(indices)) = &subscript.kind else { continue };
-            if !indices.iter().all(|value| values.has_same_meaning(evaluation_position, position, value)) {
-                subscript.kind = match no_loop {
-                    true => SubscriptKind::Index(vec![Index::opaque(
-                        OpaqueKey::Evaluated(indices.clone(), position),
-                        OpaqueDependencies::default(),
-                    )]),
-                    false => SubscriptKind::Other(Reason::LoopVaryingIndex),
+            if !indices.iter().all(|value| values.has_same_meaning(use_position, position, value)) {
+                subscript.kind = if no_loop {
+                    SubscriptKind::Index(vec![Index::unknown(OpaqueKey::Evaluated(indices.clone(), position))])
+                } else {
+                    SubscriptKind::Other(Reason::LoopVaryingIndex)
                 };
             }
         }
     }
 
-    /// Attributes the reads in `self.found[from..]` to the reference at `span`, and numbers them in order.
+    /// Attributes the reads in `self.reads[from..]` to the reference at `span`, and numbers them in order.
     pub(super) fn attribute_reads(&mut self, from: usize, span: Span) {
         let statement = self.context().statement;
         for (read, ordinal) in self.reads[from..].iter_mut().zip(1..) {
@@ -374,7 +351,7 @@ impl ReadCollector<'_, '_> {
         };
         let mut subscripts = Vec::with_capacity(dimensions.len());
         for ReferenceDimension { kind, span } in dimensions {
-            let (mut constant_name, mut scalar) = (None, None);
+            let (mut constant_name, mut name_with_offset) = (None, None);
             let kind = match kind {
                 DimensionKind::Section(start, triplet) => {
                     triplet.into_iter().for_each(|section| self.collect_bounds(section));
@@ -392,7 +369,7 @@ impl ReadCollector<'_, '_> {
                     }
                     constant_name = self.constant_name(index);
                     let ShiftedExpression { name, offset, .. } = ShiftedExpression::new(index);
-                    scalar = name.map(|name| (name, offset));
+                    name_with_offset = name.map(|name| (name, offset));
                     SubscriptKind::Index(self.evaluator.evaluate(index))
                 }
                 DimensionKind::Unknown(value) => {
@@ -400,7 +377,7 @@ impl ReadCollector<'_, '_> {
                     SubscriptKind::Other(Reason::NonNeighbourIndex)
                 }
             };
-            subscripts.push(Subscript { kind, span, constant_name, name_with_offset: scalar });
+            subscripts.push(Subscript { kind, span, constant_name, name_with_offset });
         }
         for (part, class) in reference.parts.iter().zip(classes) {
             let has_subscripts = matches!(class, PartClass::Array { .. } | PartClass::Unknown);
@@ -409,9 +386,6 @@ impl ReadCollector<'_, '_> {
         }
         subscripts
     }
-}
-
-impl ReadCollector<'_, '_> {
     /// Returns the source spelling of an index if it is a named constant.
     fn constant_name(&self, index: &Expression) -> Option<Box<str>> {
         let ExpressionKind::Reference(reference) = &index.kind else { return None };

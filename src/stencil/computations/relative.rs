@@ -177,10 +177,7 @@ pub fn relate(left: &LeftSide, classified: &[ClassifiedRead], paper: bool) -> Re
     if let Some(problem) = left.problem {
         return Err(problem);
     }
-    let frame = match paper {
-        true => ReferenceFrame::for_paper(left, classified),
-        false => ReferenceFrame::new(left, classified),
-    };
+    let frame = if paper { ReferenceFrame::for_paper(left, classified) } else { ReferenceFrame::new(left, classified) };
     let frame = frame.map_err(|span| (Reason::InconsistentInductionVariables, span))?;
     let mut reads: Vec<RelativeRead> = Vec::with_capacity(classified.len());
     let mut seen_reads: FxHashSet<RelativeRead> = FxHashSet::default();
@@ -223,25 +220,20 @@ impl<'l> ReferenceFrame<'l> {
     fn new(left: &'l LeftSide, classified: &[ClassifiedRead]) -> Result<Self, Span> {
         let free = axes_of(classified, |axis| !left.axes.contains_key(&axis))?;
         let rank = free.len();
-        let is_counted = |dimension: &usize| {
-            classified.iter().any(|read| match &read.coordinates[*dimension] {
-                Coordinate::Relative(axis, _) => left.axes.contains_key(axis),
-                Coordinate::Absolute(_) => false,
-            })
+        let follows_left = |dimension: &usize| {
+            let mut axes = classified.iter().filter_map(|read| read.coordinates[*dimension].axis());
+            axes.any(|axis| left.axes.contains_key(&axis))
         };
         if classified.iter().all(|read| read.is_factor) {
-            return Ok(ReferenceFrame {
-                left,
-                default_dimensions: factor_dimensions(left, classified, rank),
-                paper: false,
-            });
+            let default_dimensions = factor_dimensions(left, classified, rank);
+            return Ok(ReferenceFrame { left, default_dimensions, paper: false });
         }
         let mut relative = left.subscripts.iter().zip(1..).filter_map(|(axis, dimension)| axis.map(|_| dimension));
-        let mut default_axes = vec![None; rank];
-        for dimension in (0..rank).filter(is_counted) {
-            default_axes[dimension] = relative.next();
+        let mut default_dimensions = vec![None; rank];
+        for dimension in (0..rank).filter(follows_left) {
+            default_dimensions[dimension] = relative.next();
         }
-        Ok(ReferenceFrame { left, default_dimensions: default_axes, paper: false })
+        Ok(ReferenceFrame { left, default_dimensions, paper: false })
     }
 
     /// Builds the frame as CamFort does. In each dimension all reads must use the same variable, and the variables must
@@ -252,13 +244,13 @@ impl<'l> ReferenceFrame<'l> {
     /// The offending read.
     fn for_paper(left: &'l LeftSide, classified: &[ClassifiedRead]) -> Result<Self, Span> {
         let axes = axes_of(classified, |_| true)?;
-        let default_axes = vec![None; axes.len()];
+        let default_dimensions = vec![None; axes.len()];
         let axes: BTreeSet<Axis> = axes.into_iter().flatten().collect();
         let on_left: BTreeSet<Axis> = left.axes.keys().copied().collect();
-        match axes.is_subset(&on_left) || axes.is_superset(&on_left) {
-            true => Ok(ReferenceFrame { left, default_dimensions: default_axes, paper: true }),
-            false => Err(classified.first().map_or(Span::new(0, 0), |read| read.span)),
+        if !axes.is_subset(&on_left) && !axes.is_superset(&on_left) {
+            return Err(classified.first().map_or(Span::new(0, 0), |read| read.span));
         }
+        Ok(ReferenceFrame { left, default_dimensions, paper: true })
     }
 
     /// Encodes a classified subscript as an integer, relative to the left side. Returns `Some(None)` if the subscript
@@ -280,9 +272,9 @@ impl<'l> ReferenceFrame<'l> {
         if self.paper || self.left.kind == ComputationKind::Access {
             return Direction::Usual;
         }
-        let left_axis = |dimension: usize| self.left.subscripts.get(dimension - 1).copied().flatten();
+        let default_axis = self.default_dimensions[dimension].and_then(|number| self.left.axis(number));
         match self.left.subscripts.iter().position(|candidate| *candidate == Some(axis)) {
-            _ if self.default_dimensions[dimension].and_then(left_axis) == Some(axis) => Direction::Usual,
+            _ if default_axis == Some(axis) => Direction::Usual,
             Some(index) => Direction::Along(index + 1),
             None => Direction::Free,
         }
@@ -360,11 +352,11 @@ fn constant_names(classified: &[ClassifiedRead]) -> ConstantNames {
 }
 
 /// Returns whether two separate references have the same subscripts after normalisation.
-fn has_repeated_read(classified: &[ClassifiedRead]) -> bool {
+fn has_repeated_read<'r>(classified: &'r [ClassifiedRead]) -> bool {
     let mut first_references: BTreeMap<&[Coordinate], (Span, u32)> = BTreeMap::new();
     let identity = |read: &ClassifiedRead| (read.span, read.ordinal);
-    classified.len() > 1
-        && classified
-            .iter()
-            .any(|read| *first_references.entry(&read.coordinates).or_insert(identity(read)) != identity(read))
+    let is_repeated = |read: &'r ClassifiedRead| {
+        *first_references.entry(&read.coordinates).or_insert(identity(read)) != identity(read)
+    };
+    classified.len() > 1 && classified.iter().any(is_repeated)
 }

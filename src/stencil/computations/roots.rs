@@ -43,39 +43,37 @@ impl UnitContext<'_> {
         let (mut scalars, elements): (Vec<_>, Vec<_>) =
             flow.statements.indices().filter(may_be_root).partition(|&position| self.defines_scalar(position));
         let mut search = FlowSearch::new(self);
-        let mut part_of_a_root = FixedBitSet::with_capacity(self.values.flow.statements.len());
-        let mut part_of_another = part_of_a_root.clone();
+        let mut in_root = FixedBitSet::with_capacity(self.values.flow.statements.len());
+        let mut in_non_root = in_root.clone();
         let mut roots: BTreeMap<FlowPosition, T> = BTreeMap::new();
         let mut non_roots: BTreeMap<FlowPosition, T> = BTreeMap::new();
-        let mut try_as_root =
-            |search: &mut FlowSearch<'_, '_>, part_of_a_root: &mut FixedBitSet, position: FlowPosition| {
-                if part_of_a_root.contains(position.index()) {
-                    return;
-                }
-                let (root, absorbed_positions) = search.contributions(position);
-                let absorbed_indices = absorbed_positions.into_iter().map(FlowPosition::index);
-                let is_relative =
-                    |contribution: &Contribution| self.is_relative(position, contribution.position, &contribution.read);
-                if root.contributions.iter().any(|contribution| root.is_incomplete || is_relative(contribution)) {
-                    part_of_a_root.extend(absorbed_indices);
-                    roots.insert(position, describe(&root));
-                } else if matches!(selection, ExtraAssignments::FixedReads)
-                    && !root.contributions.is_empty()
-                    && !part_of_another.contains(position.index())
-                {
-                    part_of_another.extend(absorbed_indices);
-                    non_roots.insert(position, describe(&Root { is_root: false, ..root }));
-                }
-            };
+        let mut try_as_root = |search: &mut FlowSearch<'_, '_>, in_root: &mut FixedBitSet, position: FlowPosition| {
+            if in_root.contains(position.index()) {
+                return;
+            }
+            let (root, absorbed_positions) = search.contributions(position);
+            let absorbed_indices = absorbed_positions.into_iter().map(FlowPosition::index);
+            let is_relative =
+                |contribution: &Contribution| self.is_relative(position, contribution.position, &contribution.read);
+            if root.contributions.iter().any(|contribution| root.is_incomplete || is_relative(contribution)) {
+                in_root.extend(absorbed_indices);
+                roots.insert(position, describe(&root));
+            } else if matches!(selection, ExtraAssignments::FixedReads)
+                && !root.contributions.is_empty()
+                && !in_non_root.contains(position.index())
+            {
+                in_non_root.extend(absorbed_indices);
+                non_roots.insert(position, describe(&Root { is_root: false, ..root }));
+            }
+        };
         // An assignment to an array element flows to nothing, so these come first.
-        elements.into_iter().for_each(|position| try_as_root(&mut search, &mut part_of_a_root, position));
-        scalars.retain(|position| !part_of_a_root.contains(position.index()));
-        search
-            .consumers_first(&scalars)
-            .into_iter()
-            .for_each(|position| try_as_root(&mut search, &mut part_of_a_root, position));
+        elements.into_iter().for_each(|position| try_as_root(&mut search, &mut in_root, position));
+        scalars.retain(|position| !in_root.contains(position.index()));
+        for position in search.consumers_first(&scalars) {
+            try_as_root(&mut search, &mut in_root, position);
+        }
         // With cyclic flow, a statement may be visited before the root that it is part of.
-        non_roots.retain(|&position, _| !part_of_a_root.contains(position.index()));
+        non_roots.retain(|&position, _| !in_root.contains(position.index()));
         if let ExtraAssignments::Requested(specified_positions) = selection {
             let remaining_positions = specified_positions.iter().filter(|position| !roots.contains_key(position));
             for &position in remaining_positions.filter(|&&position| self.values.assignment(position).is_some()) {
@@ -83,21 +81,21 @@ impl UnitContext<'_> {
                 non_roots.insert(position, describe(&Root { is_root: false, ..non_root }));
             }
         }
-        part_of_a_root.extend(roots.keys().map(|position| position.index()));
+        in_root.extend(roots.keys().map(|position| position.index()));
         roots.append(&mut non_roots);
-        (roots.into_values().collect(), part_of_a_root)
+        (roots.into_values().collect(), in_root)
     }
 
-    /// Returns the assignments that read a neighbour of an origin other than a DO variable, and are not yet `covered_positions` as
-    /// a root or a part of one.
+    /// Returns the assignments that read a neighbour of an origin other than a DO variable, and are not yet `covered`
+    /// as a root or a part of one.
     pub(super) fn origin_roots(
         &self,
-        mut covered_positions: FixedBitSet,
+        mut covered: FixedBitSet,
         describe: impl Fn(&Root) -> Computation,
     ) -> Vec<Computation> {
         let ValueContext { tree, flow, .. } = self.values;
         let is_candidate = |&position: &FlowPosition| {
-            let sides = self.values.assignment(position).filter(|_| !covered_positions.contains(position.index()));
+            let sides = self.values.assignment(position).filter(|_| !covered.contains(position.index()));
             sides.is_some_and(|(target, value)| !self.reads_nothing(position, target, value))
         };
         let (scalars, mut candidates): (Vec<_>, Vec<_>) =
@@ -109,12 +107,12 @@ impl UnitContext<'_> {
         let mut search = FlowSearch::new(self);
         candidates.extend(search.consumers_first(&scalars));
         for position in candidates {
-            if covered_positions.contains(position.index()) {
+            if covered.contains(position.index()) {
                 continue;
             }
             let (root, absorbed_positions) = search.contributions(position);
             if root.is_incomplete || root.contributions.is_empty() {
-                covered_positions.extend(absorbed_positions.into_iter().map(FlowPosition::index));
+                covered.extend(absorbed_positions.into_iter().map(FlowPosition::index));
                 continue;
             }
             let computation = describe(&root);
@@ -122,7 +120,7 @@ impl UnitContext<'_> {
             // A part can reveal a neighbour only in an array that could not be described as a whole.
             let mut undescribed = computation.arrays.iter().filter_map(|array| array.as_ref().err());
             if is_root || undescribed.all(|array| array.reason == Reason::AbsoluteOnly) {
-                covered_positions.extend(absorbed_positions.into_iter().map(FlowPosition::index));
+                covered.extend(absorbed_positions.into_iter().map(FlowPosition::index));
             }
             if is_root {
                 computations.push(Computation { is_origin_root: true, ..computation });
@@ -132,12 +130,8 @@ impl UnitContext<'_> {
     }
 
     fn defines_scalar(&self, position: FlowPosition) -> bool {
-        self.values
-            .flow
-            .effects
-            .definitions_at(position)
-            .iter()
-            .any(|definition| definition.kind == DefinitionKind::Assignment)
+        let definitions = self.values.flow.effects.definitions_at(position);
+        definitions.iter().any(|definition| definition.kind == DefinitionKind::Assignment)
     }
 
     /// Returns whether an assignment stores a literal and nothing flows into its subscripts, as in `a(1:n, j) = 0`.
@@ -160,22 +154,19 @@ impl UnitContext<'_> {
 
     /// Returns whether the assignment at a position defines a section or a whole array.
     fn is_array_valued(&self, position: FlowPosition) -> bool {
-        !self.values.paper_mode
-            && self
-                .values
-                .assignment(position)
-                .is_some_and(|(target, _)| is_array_valued(self.values.expression_context(position), target))
+        let Some((target, _)) = self.values.assignment(position) else { return false };
+        !self.values.paper_mode && is_array_valued(self.values.expression_context(position), target)
     }
 
     /// Returns whether a read varies with the root's loops. It does if a subscript has an induction variable of a loop
     /// around both statements, or if a section is aligned with a section on the left side.
     pub(super) fn is_relative(&self, root: FlowPosition, position: FlowPosition, read: &ArrayReference) -> bool {
         let common = self.values.common_loop(root, position);
-        let is_counted =
+        let is_counter =
             |symbol| self.values.flow.induction_variables(common).any(|(_, variable)| variable.symbol == symbol);
         read.subscripts.iter().any(|subscript| match &subscript.kind {
             SubscriptKind::Index(values) | SubscriptKind::Window(values) => {
-                values.iter().flat_map(Index::variables).any(is_counted)
+                values.iter().flat_map(Index::variables).any(is_counter)
             }
             SubscriptKind::Aligned { .. } => !self.values.paper_mode,
             SubscriptKind::Unaligned(_) => true,

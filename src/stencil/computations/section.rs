@@ -43,11 +43,8 @@ impl ReadCollector<'_, '_> {
             };
             let default_start = |dimension| self.default_start(reference, part_index, shape, dimension);
             let Some(list) = part.lists.first() else {
-                let whole_section = |dimension| DimensionKind::Section(default_start(dimension), None);
-                let span = part.name.span;
-                dimensions.extend(
-                    (0..rank.unwrap_or(0)).map(|dimension| ReferenceDimension { kind: whole_section(dimension), span }),
-                );
+                let kinds = (0..rank.unwrap_or(0)).map(|index| DimensionKind::Section(default_start(index), None));
+                dimensions.extend(kinds.map(|kind| ReferenceDimension { kind, span: part.name.span }));
                 continue;
             };
             for (dimension, item) in list.items.iter().enumerate() {
@@ -77,12 +74,7 @@ impl ReadCollector<'_, '_> {
         let classes = context.resolved.classify(context.tree, context.statement, reference);
         let start = |dimension: ReferenceDimension<'_>| match dimension.kind {
             DimensionKind::Section(start, _) => Some(start),
-            DimensionKind::Vector(_) => Some(SectionStart {
-                lower: None,
-                is_lower_omitted: false,
-                has_unknown_lower_bound: false,
-                stride: None,
-            }),
+            DimensionKind::Vector(_) => Some(SectionStart::explicit(None, None)),
             DimensionKind::Index(_) | DimensionKind::Unknown(_) => None,
         };
         self.dimensions(reference, &classes).into_iter().filter_map(start).collect()
@@ -92,11 +84,9 @@ impl ReadCollector<'_, '_> {
         let explicit_lower = section.lower.as_ref().map(|lower| self.evaluator.evaluate(lower));
         let stride = section.stride.as_ref().map(|stride| self.evaluator.evaluate(stride));
         let stride = stride.filter(|stride| !is_one(stride.as_slice()));
-        let is_forward = |step: &Vec<Index>| matches!(step.as_slice(), [value] if value.form.as_constant().is_some_and(|step| step > 0));
+        let is_forward = |step: &[Index]| matches!(step, [value] if value.form.as_constant() > Some(0));
         match (explicit_lower, &stride) {
-            (Some(lower), _) => {
-                SectionStart { lower: Some(lower), is_lower_omitted: false, has_unknown_lower_bound: false, stride }
-            }
+            (Some(lower), _) => SectionStart::explicit(Some(lower), stride),
             // A section with only an upper bound is not aligned with whole dimensions.
             (None, None) if section.upper.is_some() => SectionStart {
                 is_lower_omitted: default_start.is_lower_omitted && !default_start.has_unknown_lower_bound,
@@ -105,14 +95,12 @@ impl ReadCollector<'_, '_> {
             (None, None) => default_start,
             (None, Some(step)) if is_forward(step) => SectionStart { stride, ..default_start },
             // It may begin at the upper bound.
-            (None, Some(_)) => {
-                SectionStart { lower: None, is_lower_omitted: false, has_unknown_lower_bound: false, stride }
-            }
+            (None, Some(_)) => SectionStart::explicit(None, stride),
         }
     }
 
-    /// Returns the lower bound of a dimension for which no lower bound is written, as in `a` or `a(:)`. `part_index` is the
-    /// index of the array among the parts of the reference.
+    /// Returns the lower bound of a dimension for which no lower bound is written, as in `a` or `a(:)`. `part_index` is
+    /// the index of the array among the parts of the reference.
     fn default_start(
         &self,
         reference: &Reference,
@@ -121,10 +109,10 @@ impl ReadCollector<'_, '_> {
         dimension: usize,
     ) -> SectionStart {
         let bounds = self.evaluator.values.lower_bounds;
-        let start = |lower, is_whole_dimension, is_open| SectionStart {
+        let start = |lower, is_lower_omitted, has_unknown_lower_bound| SectionStart {
             lower: Some(vec![lower]),
-            is_lower_omitted: is_whole_dimension,
-            has_unknown_lower_bound: is_open,
+            is_lower_omitted,
+            has_unknown_lower_bound,
             stride: None,
         };
         let declared = shape.and_then(|shape| shape.bounds.get(dimension)).and_then(|bounds| bounds.lower);
@@ -132,9 +120,10 @@ impl ReadCollector<'_, '_> {
             return start(Index::constant(lower), true, false);
         }
         let parts = || Reference { parts: reference.parts[..=part_index].iter().cloned().collect() };
-        let array = match part_index + 1 == reference.parts.len() {
-            true => TrackedArray::new(self.context(), reference),
-            false => TrackedArray::new(self.context(), &parts()),
+        let array = if part_index + 1 == reference.parts.len() {
+            TrackedArray::new(self.context(), reference)
+        } else {
+            TrackedArray::new(self.context(), &parts())
         };
         let Some(array) = array else {
             return SectionStart { lower: None, is_lower_omitted: true, has_unknown_lower_bound: true, stride: None };
@@ -166,16 +155,13 @@ impl ReadCollector<'_, '_> {
         let mut entry_atoms: Vec<IndexAtom> = Vec::new();
         walk_subexpressions(bound, &mut |inner| {
             let ExpressionKind::Reference(reference) = &inner.kind else { return };
-            let Some(symbol) =
-                reference.parts.first().and_then(|part| context.resolved.symbol_at(statement, part.name.name))
-            else {
-                return;
-            };
+            let Some(first) = reference.parts.first() else { return };
+            let Some(symbol) = context.resolved.symbol_at(statement, first.name.name) else { return };
             let symbol = canonical_symbol(context.resolved, symbol);
             if unit != Some(values.flow.unit) || values.changes_in_unit(symbol) {
                 let key = OpaqueKey::OnEntry(symbol, unit);
                 entry_atoms.push(IndexAtom::Opaque(key.clone().into()));
-                bindings.insert(symbol, vec![Index::opaque(key, OpaqueDependencies::default())]);
+                bindings.insert(symbol, vec![Index::unknown(key)]);
             }
         });
         let evaluator = Evaluator { context, bindings: Some(&bindings), ..self.evaluator };
@@ -218,8 +204,7 @@ impl ReadCollector<'_, '_> {
             [value] => Ok(value.clone()),
             _ => Err(Reason::LoopVaryingIndex),
         };
-        let strides = (&left.stride, &read.stride);
-        match strides {
+        match (&left.stride, &read.stride) {
             (None, None) => {}
             (Some(left), Some(right)) if single(left)?.form == single(right)?.form => {}
             _ => return Err(Reason::StridedSection),
@@ -243,10 +228,7 @@ impl ReadCollector<'_, '_> {
             None if are_usual => return Ok(displacement),
             None => {}
         }
-        let moves = difference.variables().any(|symbol| {
-            let values = self.evaluator.values;
-            values.is_loop_counter(self.evaluator.position, symbol)
-        });
+        let moves = difference.variables().any(|symbol| self.values().is_loop_counter(self.evaluator.position, symbol));
         Err(if difference.inside.indirect {
             Reason::IndirectIndex
         } else if moves {

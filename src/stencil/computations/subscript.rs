@@ -72,6 +72,29 @@ pub struct ArrayReference {
     pub is_factor: bool,
 }
 
+impl ArrayReference {
+    /// Creates a direct read of a known array.
+    pub(super) fn new(
+        array: ArrayKey,
+        spelling: String,
+        span: Span,
+        statement: StatementId,
+        subscripts: Vec<Subscript>,
+    ) -> Self {
+        ArrayReference {
+            array,
+            spelling,
+            span,
+            ordinal: 0,
+            statement,
+            subscripts,
+            is_known_array: true,
+            is_passed_to_unknown: false,
+            is_factor: false,
+        }
+    }
+}
+
 /// Returns the names in a reference as the source spells them, such as `Grid%T`.
 pub(super) fn spelling(context: ExpressionContext<'_>, parts: &[Part]) -> String {
     let mut designator = String::new();
@@ -92,7 +115,6 @@ pub(super) fn spelling(context: ExpressionContext<'_>, parts: &[Part]) -> String
 fn declared_spelling<'t>(context: ExpressionContext<'t>, name: Name) -> Option<Cow<'t, str>> {
     let symbol = context.resolved.symbol(context.resolved.symbol_at(context.statement, name)?);
     let source_name = context.tree.source.texts.bytes(symbol.declaration_span?);
-    source_name
-        .eq_ignore_ascii_case(context.tree.names.text(name).as_bytes())
-        .then(|| String::from_utf8_lossy(source_name))
+    let is_same_name = source_name.eq_ignore_ascii_case(context.tree.names.text(name).as_bytes());
+    is_same_name.then(|| String::from_utf8_lossy(source_name))
 }

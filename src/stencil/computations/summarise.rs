@@ -29,22 +29,13 @@ const READS: usize = 256;
 impl<'t> ReadSummaries<'t> {
     /// Returns the reads of a function of this file.
     pub(super) fn function_summary(&self, unit: UnitId) -> Option<Arc<FunctionReads>> {
-        self.function_summaries.get(
-            unit,
-            &None,
-            |unit| self.summary_dependencies(unit),
-            |unit, _| self.summarise_function(unit).map(Arc::new),
-        )
-    }
-
-    /// Returns the functions of this file on which a function's summary may depend.
-    fn summary_dependencies(&self, unit: UnitId) -> Dependencies<UnitId, Option<Arc<FunctionReads>>> {
-        match self.procedures.function(unit) {
+        let references = |unit: UnitId| match self.procedures.function(unit) {
             Some(function) if self.procedures.may_be_without_side_effects(function, unit) => {
                 Dependencies::Keys(self.procedures.referenced_procedures(unit))
             }
             _ => Dependencies::None(None),
-        }
+        };
+        self.function_summaries.get(unit, &None, references, |unit, _| self.summarise_function(unit).map(Arc::new))
     }
 
     /// Returns the reads of a subroutine of this file, for each scalar that it assigns.
@@ -77,7 +68,6 @@ impl<'t> ReadSummaries<'t> {
     /// Returns the variable definitions and uses in a procedure that is being summarised. Functions that are pure or
     /// have a summary are assumed to have no side effects.
     fn effects_using_summaries(&self, unit: UnitId) -> Effects {
-        // A function with a summary has no side effects.
         self.effects_assuming(unit, &|symbol| self.procedures.is_pure(symbol) || self.function_reads(symbol).is_some())
     }
 
@@ -118,8 +108,8 @@ impl<'t> ReadSummaries<'t> {
         Some(effects.collect())
     }
 
-    /// Builds the analysis context of a procedure from its variable definitions and uses (`effects`), and calls `analyse`
-    /// with that context.
+    /// Builds the analysis context of a procedure from its variable definitions and uses (`effects`), and calls
+    /// `analyse` with that context.
     fn with_unit_context<T>(&self, unit: UnitId, effects: Effects, analyse: impl FnOnce(&UnitContext<'_>) -> T) -> T {
         let FileProcedures { tree, resolved, .. } = *self.procedures;
         let flow = unit_flow(tree, resolved, unit, self.procedures.statements(unit).to_vec(), effects);
@@ -147,8 +137,7 @@ impl<'t> ReadSummaries<'t> {
                 (!effects.changes_anywhere(symbol?)).then_some(OutputArgument::Unchanged)
             })
         };
-        let known_outputs: Vec<Option<OutputArgument>> =
-            dummies.iter().map(|&(_, symbol)| without_flow(symbol)).collect();
+        let known_outputs: Vec<_> = dummies.iter().map(|&(_, symbol)| without_flow(symbol)).collect();
         let outputs = match effects {
             Some(effects) if known_outputs.iter().any(Option::is_none) => {
                 self.outputs(unit, effects, &dummies, known_outputs)
@@ -184,22 +173,15 @@ impl<'t> ReadSummaries<'t> {
         self.with_unit_context(unit, effects, |context| {
             let flow = context.values.flow;
             let mut search = FlowSearch::new(context);
-            let mut scalar_output = |symbol: SymbolId| {
-                let variable = flow.effects.variables.get(symbol, Vec::new()).filter(|_| !calls_internal);
-                let reads = variable.and_then(|variable| {
-                    let roots = return_positions(context).map(|position| search.reads_on_return(position, variable));
-                    self.result_reads(unit, context, dummies, roots)
-                });
-                reads.map_or(OutputArgument::Unknown, OutputArgument::Value)
+            let mut scalar_reads = |symbol: Option<SymbolId>| {
+                let variable = flow.effects.variables.get(symbol?, Vec::new()).filter(|_| !calls_internal)?;
+                let roots = return_positions(context).map(|position| search.reads_on_return(position, variable));
+                self.result_reads(unit, context, dummies, roots)
             };
-            let arguments = dummies.iter().zip(known_outputs);
-            arguments
-                .map(|(&(_, symbol), known_output)| match (known_output, symbol) {
-                    (Some(output), _) => output,
-                    (None, Some(symbol)) => scalar_output(symbol),
-                    (None, None) => OutputArgument::Unknown,
-                })
-                .collect()
+            let outputs = dummies.iter().zip(known_outputs).map(|(&(_, symbol), known)| {
+                known.unwrap_or_else(|| scalar_reads(symbol).map_or(OutputArgument::Unknown, OutputArgument::Value))
+            });
+            outputs.collect()
         })
     }
 
@@ -240,7 +222,7 @@ impl<'t> ReadSummaries<'t> {
         roots: impl Iterator<Item = Root>,
     ) -> Option<FunctionReads> {
         let mut contributions: Vec<Contribution> = Vec::new();
-        let mut entered: BTreeSet<VariableId> = BTreeSet::new();
+        let mut on_entry: BTreeSet<VariableId> = BTreeSet::new();
         for root in roots {
             let is_unclear =
                 |contribution: &Contribution| !contribution.read.is_known_array || contribution.is_passed_to_unknown;
@@ -251,17 +233,12 @@ impl<'t> ReadSummaries<'t> {
                 return None;
             }
             contributions.extend(root.contributions);
-            entered.extend(root.entry_variables);
+            on_entry.extend(root.entry_variables);
         }
         // A read that flows to several returns counts once.
         let mut seen_reads = FxHashSet::default();
-        contributions.retain(|contribution| {
-            seen_reads.insert((
-                contribution.position,
-                contribution.read.span,
-                contribution.read.ordinal,
-                contribution.read.array.clone(),
-            ))
+        contributions.retain(|Contribution { position, read, .. }| {
+            seen_reads.insert((*position, read.span, read.ordinal, read.array.clone()))
         });
         if limits::exceeds!(contributions.len(), READS)
             || contributions.iter().any(|contribution| self.is_local_array(unit, contribution))
@@ -269,17 +246,15 @@ impl<'t> ReadSummaries<'t> {
             return None;
         }
         let position_of = |symbol: SymbolId| dummies.iter().position(|(_, dummy)| *dummy == Some(symbol));
-        let mut reads: Vec<FunctionRead> = contributions
-            .iter()
-            .map(|contribution| function_read(&context.values, contribution, &position_of))
-            .collect();
+        let translate = |contribution| function_read(&context.values, contribution, &position_of);
+        let mut reads: Vec<FunctionRead> = contributions.iter().map(translate).collect();
         let variables = &context.values.flow.effects.variables;
-        reads.extend(self.scalar_component_reads(variables, &entered, &position_of));
-        let depends_on = entered.iter().filter_map(|&variable| position_of(variables.symbol(variable)));
+        reads.extend(self.scalar_component_reads(variables, &on_entry, &position_of));
+        let depends_on = on_entry.iter().filter_map(|&variable| position_of(variables.symbol(variable)));
         Some(FunctionReads {
             dummies: self.describe_dummies(dummies),
             reads,
-            nonlocal_scalars: self.nonlocal_scalars(unit, variables, &entered),
+            nonlocal_scalars: self.nonlocal_scalars(unit, variables, &on_entry),
             used_scalar_dummies: depends_on.collect(),
         })
     }
@@ -289,10 +264,10 @@ impl<'t> ReadSummaries<'t> {
     fn scalar_component_reads(
         &self,
         variables: &Variables,
-        entered: &BTreeSet<VariableId>,
+        on_entry: &BTreeSet<VariableId>,
         position_of: &dyn Fn(SymbolId) -> Option<usize>,
     ) -> Vec<FunctionRead> {
-        let component_reads = entered.iter().filter_map(|&variable| {
+        let component_reads = on_entry.iter().filter_map(|&variable| {
             let components = variables.components(variable);
             let position = position_of(variables.symbol(variable))?;
             let components: Vec<String> =
@@ -309,10 +284,10 @@ impl<'t> ReadSummaries<'t> {
         self.procedures.is_local(unit, array) && !array.is_dummy
     }
 
-    /// Returns the names of the host and module scalars in `entered`, the set of variables whose values on entry a
-    /// procedure uses.
-    fn nonlocal_scalars(&self, unit: UnitId, variables: &Variables, entered: &BTreeSet<VariableId>) -> Vec<String> {
-        let symbols = entered.iter().map(|&variable| self.procedures.resolved.symbol(variables.symbol(variable)));
+    /// Returns the names of the host and module scalars in `on_entry`, the set of variables whose values on
+    /// entry a procedure uses.
+    fn nonlocal_scalars(&self, unit: UnitId, variables: &Variables, on_entry: &BTreeSet<VariableId>) -> Vec<String> {
+        let symbols = on_entry.iter().map(|&variable| self.procedures.resolved.symbol(variables.symbol(variable)));
         let foreign = symbols.filter(|symbol| !self.procedures.is_local(unit, symbol));
         let names: BTreeSet<&str> = foreign.map(|symbol| self.procedures.tree.names.text(symbol.name)).collect();
         names.into_iter().map(str::to_owned).collect()
@@ -320,17 +295,12 @@ impl<'t> ReadSummaries<'t> {
 
     fn describe_dummy(&self, name: Name, symbol: Option<SymbolId>) -> FunctionDummy {
         let name = self.procedures.tree.names.text(name).to_owned();
-        let intent = symbol.and_then(|symbol| {
-            let dummy = self.procedures.resolved.symbol(symbol);
-            if dummy.is_value { Some(Intent::In) } else { dummy.intent }
-        });
-        let Some(shape) = symbol.and_then(|symbol| self.procedures.resolved.symbol(symbol).shape.as_ref()) else {
+        let dummy = symbol.map(|symbol| self.procedures.resolved.symbol(symbol));
+        let intent = dummy.and_then(|dummy| if dummy.is_value { Some(Intent::In) } else { dummy.intent });
+        let Some(shape) = dummy.and_then(|dummy| dummy.shape.as_ref()) else {
             return FunctionDummy { name, lower_bounds: Vec::new(), leading_extents: None, is_deferred: false, intent };
         };
-        let is_deferred = symbol.is_some_and(|symbol| {
-            let dummy = self.procedures.resolved.symbol(symbol);
-            dummy.is_pointer || dummy.is_allocatable
-        });
+        let is_deferred = dummy.is_some_and(|dummy| dummy.is_pointer || dummy.is_allocatable);
         let lower = |dimension: usize| shape.bounds.get(dimension).and_then(|bounds| bounds.lower);
         let lower_bounds = (0..usize::from(shape.rank)).map(lower).collect();
         let leading_extents = shape.is_explicit.then(|| leading_extents(shape));
@@ -381,7 +351,6 @@ fn function_read(
     position_of: &dyn Fn(SymbolId) -> Option<usize>,
 ) -> FunctionRead {
     let array = &contribution.read.array;
-    let name = |name: Name| values.tree.names.text(name).to_owned();
     let translate_value = |value: &Index| {
         let function_index = function_index(values, contribution.position, value, position_of)?;
         Ok(function_index.ok_or_else(|| value.form.clone()))
@@ -392,28 +361,19 @@ fn function_read(
         SubscriptKind::Aligned { .. } => FunctionSubscript::Undescribable(Reason::NonNeighbourIndex),
         SubscriptKind::Other(reason) | SubscriptKind::Unaligned(reason) => FunctionSubscript::Undescribable(*reason),
     });
-    let base = match position_of(array.symbol) {
-        Some(position) => FunctionArray::Dummy(position),
-        None => FunctionArray::Variable(array.symbol),
-    };
-    FunctionRead {
-        base,
-        components: array.components.iter().map(|&component| name(component)).collect(),
-        subscripts: subscripts.collect(),
-    }
+    let base = position_of(array.symbol).map_or(FunctionArray::Variable(array.symbol), FunctionArray::Dummy);
+    let components = array.components.iter().map(|&name| values.tree.names.text(name).to_owned()).collect();
+    FunctionRead { base, components, subscripts: subscripts.collect() }
 }
 
 fn combine_values(
     values: impl Iterator<Item = Result<Result<FunctionIndex, IndexSum>, Reason>>,
     are_all_read: bool,
 ) -> FunctionSubscript {
-    let values: Result<Vec<Result<FunctionIndex, IndexSum>>, Reason> = values.collect();
-    match values {
+    match values.collect::<Result<Vec<_>, _>>().map(|values| values.into_iter().collect()) {
+        Ok(Ok(values)) => FunctionSubscript::Values { values, are_all_read },
+        Ok(Err(form)) => FunctionSubscript::Fixed(form),
         Err(reason) => FunctionSubscript::Undescribable(reason),
-        Ok(values) => match values.into_iter().collect::<Result<Vec<_>, IndexSum>>() {
-            Ok(values) => FunctionSubscript::Values { values, are_all_read },
-            Err(form) => FunctionSubscript::Fixed(form),
-        },
     }
 }
 
@@ -428,12 +388,12 @@ fn function_index(
     if value.inside.calls || (depends_on_dummy && value.inside.indirect) {
         return Err(Reason::IndirectIndex);
     }
-    let is_counted = |symbol: SymbolId| values.is_loop_counter(position, symbol);
-    if value.variables().any(|symbol| !is_counted(symbol) && values.changes_in_unit(symbol)) {
+    let is_counter = |symbol: SymbolId| values.is_loop_counter(position, symbol);
+    if value.variables().any(|symbol| !is_counter(symbol) && values.changes_in_unit(symbol)) {
         return Err(Reason::LoopVaryingIndex);
     }
     // The value of a host or module variable at the reference is unknown here.
-    if value.variables().any(|symbol| !is_counted(symbol) && !values.is_fixed_dummy(symbol)) {
+    if value.variables().any(|symbol| !is_counter(symbol) && !values.is_fixed_dummy(symbol)) {
         return Err(Reason::SymbolicOffset);
     }
     if !depends_on_dummy && value.form.as_constant().is_none() {

@@ -38,13 +38,8 @@ impl<'t> UnitContext<'t> {
         names_in_unparsed: &'t BTreeMap<FlowPosition, Vec<SymbolId>>,
         functions: &'t ReadSummaries<'t>,
     ) -> Self {
-        UnitContext {
-            values,
-            names_in_unparsed,
-            functions,
-            inlined_count: Cell::new(0),
-            defined_variables: OnceCell::new(),
-        }
+        let (inlined_count, defined_variables) = (Cell::new(0), OnceCell::new());
+        UnitContext { values, names_in_unparsed, functions, inlined_count, defined_variables }
     }
 
     /// Returns whether a local variable can get a value only by being passed as an argument to a function.

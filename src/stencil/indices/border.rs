@@ -62,8 +62,7 @@ impl Evaluator<'_, '_> {
         if !dividend.iter().flat_map(Index::variables).all(goes_round_once) {
             return None;
         }
-        let reduced: Option<Vec<Index>> =
-            dividend.into_iter().map(|value| without_multiples(value, &modulus.form)).collect();
+        let reduced: Option<_> = dividend.into_iter().map(|value| without_multiples(value, &modulus.form)).collect();
         Some(computed(reduced?, true))
     }
 

@@ -98,10 +98,9 @@ fn holder(context: ExpressionContext<'_>, reference: &Reference) -> Option<Bound
         variable.shape.as_ref().is_none_or(|shape| shape.bounds.iter().all(|bounds| bounds.lower == Some(1)));
     match part.lists.as_slice() {
         [] => Some((symbol, None)),
-        [list] if begins_at_1 => match list.items.as_slice() {
-            [item] => Some((symbol, Some(context.integer_constant(item.expression()?)?))),
-            _ => None,
-        },
+        [list] if begins_at_1 && list.items.len() == 1 => {
+            Some((symbol, Some(context.integer_constant(list.items[0].expression()?)?)))
+        }
         _ => None,
     }
 }

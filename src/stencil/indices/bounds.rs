@@ -13,7 +13,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::bound_copies::BoundCopies;
 use super::bounded::{AssignedBound, TrackedArray, TrackedArrayKey};
-use super::index::{Index, OpaqueDependencies};
+use super::index::Index;
 use super::opaque::OpaqueKey;
 
 /// The maximum length of a chain of copied bounds.
@@ -38,7 +38,7 @@ impl LowerBound {
     pub fn to_index(&self) -> Index {
         match self {
             LowerBound::Known(lower) => Index::constant(*lower),
-            LowerBound::Symbolic { key, .. } => Index::opaque(key.clone(), OpaqueDependencies::default()),
+            LowerBound::Symbolic { key, .. } => Index::unknown(key.clone()),
         }
     }
 }
@@ -73,17 +73,17 @@ impl<'t> LowerBounds<'t> {
         match kind {
             StatementKind::Allocate { objects, options, .. } => {
                 for object in objects {
-                    let bounds = explicit_bounds(context, copies, object);
-                    self.record_bounds(context, object, bounds.or_else(|| bounds_of_source(context, options)));
+                    let bounds = written_bounds(context, copies, object);
+                    self.record_bounds(context, object, bounds.or_else(|| source_bounds(context, options)));
                 }
             }
             StatementKind::PointerAssignment { target, value } => {
-                let explicit_bounds = explicit_bounds(context, copies, target);
-                self.record_bounds(context, target, explicit_bounds.or_else(|| bounds_of_target(context, value)));
+                let written_bounds = written_bounds(context, copies, target);
+                self.record_bounds(context, target, written_bounds.or_else(|| target_bounds(context, value)));
             }
             StatementKind::Assignment { target, value } => {
                 if let Some(key) = allocatable_target(context, target)
-                    && let Some(bounds) = bounds_of_value(context, value)
+                    && let Some(bounds) = value_bounds(context, value)
                 {
                     self.assigned.entry(key).or_default().push(bounds);
                 }
@@ -162,7 +162,7 @@ impl<'t> LowerBounds<'t> {
     }
 
     fn resolve_bound(&self, array: &TrackedArray, dimension: usize, depth: usize) -> LowerBound {
-        let symbolic_bound = |is_open| LowerBound::Symbolic { key: array.bound(dimension), is_undetermined: is_open };
+        let symbolic_bound = |is_undetermined| LowerBound::Symbolic { key: array.bound(dimension), is_undetermined };
         let allocated = self.allocated.get(&array.key);
         let Some(bound_lists) = allocated.or_else(|| self.assigned.get(&array.key)) else {
             return symbolic_bound(true);
@@ -210,16 +210,15 @@ fn explicit_lower_bound(dimension: &DimensionSpec) -> Option<&Expression> {
 }
 
 /// Returns the lower bounds written after a name in ALLOCATE or a pointer assignment, if there are any.
-fn explicit_bounds(
+fn written_bounds(
     context: ExpressionContext<'_>,
     copies: &BoundCopies,
     array: &Reference,
 ) -> Option<Vec<AssignedBound>> {
     let bounds = array.parts.last()?.lists.first()?.items.iter().map(|item| match &item.value {
-        ArgumentValue::Section(section) => match &section.lower {
-            None => AssignedBound::Constant(1),
-            Some(lower) => evaluate_bound(context, copies, lower),
-        },
+        ArgumentValue::Section(section) => {
+            section.lower.as_ref().map_or(AssignedBound::Constant(1), |lower| evaluate_bound(context, copies, lower))
+        }
         ArgumentValue::Expression(_)
         | ArgumentValue::AlternateReturn(_)
         | ArgumentValue::Omitted
@@ -242,18 +241,15 @@ fn evaluate_bound(context: ExpressionContext<'_>, copies: &BoundCopies, lower: &
 }
 
 /// Returns the lower bounds that an array gets from the SOURCE= or MOLD= option of ALLOCATE.
-fn bounds_of_source(
-    context: ExpressionContext<'_>,
-    options: &[(Identifier, Expression)],
-) -> Option<Vec<AssignedBound>> {
+fn source_bounds(context: ExpressionContext<'_>, options: &[(Identifier, Expression)]) -> Option<Vec<AssignedBound>> {
     let is_source = |name: Identifier| matches!(context.tree.names.text(name.name), "source" | "mold");
     let (_, source) = options.iter().find(|(name, _)| is_source(*name))?;
-    bounds_of_value(context, source)
+    value_bounds(context, source)
 }
 
 /// Returns the lower bounds that an unallocated array gets when `value` is assigned to it: the bounds of `value` if it
 /// is a whole array, and otherwise 1. Returns `None` for a scalar or an unknown value.
-fn bounds_of_value(context: ExpressionContext<'_>, value: &Expression) -> Option<Vec<AssignedBound>> {
+fn value_bounds(context: ExpressionContext<'_>, value: &Expression) -> Option<Vec<AssignedBound>> {
     let rank = usize::from(context.resolved.rank(context.tree, context.statement, value)?);
     if rank == 0 {
         return None;
@@ -280,7 +276,7 @@ fn bound_of_whole(
 
 /// Returns the lower bounds that a pointer gets from its target: the target's bounds if it is a whole array, and
 /// otherwise 1. Returns `None` if the bounds are unknown.
-fn bounds_of_target(context: ExpressionContext<'_>, target: &Expression) -> Option<Vec<AssignedBound>> {
+fn target_bounds(context: ExpressionContext<'_>, target: &Expression) -> Option<Vec<AssignedBound>> {
     let ExpressionKind::Reference(reference) = &target.kind else { return None };
     let classes = context.resolved.classify(context.tree, context.statement, reference);
     if !classes.iter().all(|class| matches!(class, PartClass::Array { .. } | PartClass::Scalar)) {
@@ -288,14 +284,10 @@ fn bounds_of_target(context: ExpressionContext<'_>, target: &Expression) -> Opti
     }
     let rank = usize::from(context.resolved.rank(context.tree, context.statement, target)?);
     let shape = context.resolved.part_shapes(context.tree, context.statement, reference).last().copied().flatten();
-    match reference.parts.last()?.lists.is_empty() {
-        true if matches!(classes.last(), Some(PartClass::Array { .. })) => {
-            let known_lower_bound =
-                |bounds: &camfort_semantics::names::Bounds| bounds.lower.map(AssignedBound::Constant);
-            shape?.bounds.iter().map(known_lower_bound).collect()
-        }
-        _ => Some(vec![AssignedBound::Constant(1); rank]),
+    if reference.parts.last()?.lists.is_empty() && matches!(classes.last(), Some(PartClass::Array { .. })) {
+        return shape?.bounds.iter().map(|bounds| bounds.lower.map(AssignedBound::Constant)).collect();
     }
+    Some(vec![AssignedBound::Constant(1); rank])
 }
 
 /// Returns the local allocatable variable that is the whole left side of an assignment.

@@ -38,18 +38,13 @@ impl ValueContext<'_> {
     /// Returns whether a branching statement tests a loop counter, data, or nothing. If the statement opens a branch,
     /// `headers` are the statements that open all branches of its construct.
     fn statement_selection(&self, statement: StatementId, headers: &[StatementId]) -> IndexSelection {
-        let selection_of = |value: &Expression| {
-            let evaluator = self.flow.position(statement).map(|position| Evaluator::new(self, position));
-            let is_positional = |evaluator: Evaluator<'_, '_>| {
-                evaluator.evaluate(value).iter().all(|value| evaluator.depends_only_on_counter(value))
-            };
-            if evaluator.is_some_and(is_positional) { IndexSelection::Border } else { IndexSelection::Data }
-        };
         match &self.tree.statements[statement].kind {
             StatementKind::If { condition, .. }
             | StatementKind::IfThen(condition)
             | StatementKind::ElseIf(condition, _) => self.condition_selection(statement, condition),
-            StatementKind::ArithmeticIf(value, _) | StatementKind::ComputedGoTo(_, value) => selection_of(value),
+            StatementKind::ArithmeticIf(value, _) | StatementKind::ComputedGoTo(_, value) => {
+                self.value_selection(statement, value)
+            }
             StatementKind::SelectCase(selector) => self.case_selection(statement, selector, headers),
             StatementKind::SelectType(_) | StatementKind::SelectRank(_) => IndexSelection::Data,
             declarative!()
@@ -116,10 +111,14 @@ impl ValueContext<'_> {
                 CaseRange::Range(lower, upper) => lower.iter().chain(upper).all(|bound| is_constant(case, bound)),
             })
         });
+        if are_constant { self.value_selection(statement, selector) } else { IndexSelection::Data }
+    }
+
+    /// Returns whether the value on which `statement` branches depends only on the position in a loop, or on data.
+    fn value_selection(&self, statement: StatementId, value: &Expression) -> IndexSelection {
         let Some(position) = self.flow.position(statement) else { return IndexSelection::Data };
         let evaluator = Evaluator::new(self, position);
-        let is_border =
-            are_constant && evaluator.evaluate(selector).iter().all(|value| evaluator.depends_only_on_counter(value));
+        let is_border = evaluator.evaluate(value).iter().all(|value| evaluator.depends_only_on_counter(value));
         if is_border { IndexSelection::Border } else { IndexSelection::Data }
     }
 }
@@ -180,12 +179,8 @@ impl Evaluator<'_, '_> {
 
     /// Returns whether a variable is invariant in a loop.
     fn is_invariant_in(&self, id: LoopId, symbol: SymbolId) -> bool {
-        let is_counted_inside = self
-            .values
-            .flow
-            .induction_variables(self.values.flow.loops.innermost(self.position))
-            .take_while(|&(loop_id, _)| loop_id != id)
-            .any(|(_, variable)| variable.symbol == symbol);
-        !is_counted_inside && !self.values.may_change_in_loop(id, symbol)
+        let counters = self.values.flow.induction_variables(self.values.flow.loops.innermost(self.position));
+        let mut inner_counters = counters.take_while(|&(loop_id, _)| loop_id != id);
+        !inner_counters.any(|(_, variable)| variable.symbol == symbol) && !self.values.may_change_in_loop(id, symbol)
     }
 }

@@ -50,11 +50,6 @@ impl<'t> ValueContext<'t> {
 
     /// Returns the definitions that reach the variable use with this index.
     pub fn reaching_definitions(&self, index: usize) -> Vec<ReachingDefinition> {
-        self.definitions_at_most(index, usize::MAX).unwrap_or_default()
-    }
-
-    /// Returns the definitions that reach the variable use with this index, or `None` if there are more than `limit`.
-    pub(super) fn definitions_at_most(&self, index: usize, limit: usize) -> Option<Vec<ReachingDefinition>> {
-        self.flow.reaching_at_most(index, limit)
+        self.flow.reaching_at_most(index, usize::MAX).unwrap_or_default()
     }
 }

@@ -136,15 +136,13 @@ impl<'a, 't> Evaluator<'a, 't> {
             && part.lists.is_empty()
         {
             let symbol = self.context.resolved.symbol_at(self.context.statement, part.name.name);
-            return Some(
-                match symbol.map(|symbol| (symbol, self.context.resolved.classify_first_part(symbol, part))) {
-                    Some((symbol, PartClass::Scalar | PartClass::Unknown)) => {
-                        let symbol = self.canonical_symbol(symbol);
-                        self.variable_values(symbol).unwrap_or_else(|| vec![Index::variable(symbol)])
-                    }
-                    _ => self.constant_or_opaque(expression),
-                },
-            );
+            if let Some(symbol) = symbol
+                && let PartClass::Scalar | PartClass::Unknown = self.context.resolved.classify_first_part(symbol, part)
+            {
+                let symbol = self.canonical_symbol(symbol);
+                return Some(self.variable_values(symbol).unwrap_or_else(|| vec![Index::variable(symbol)]));
+            }
+            return Some(self.constant_or_opaque(expression));
         }
         if self.values.paper_mode {
             if let Some(inner) = self.modulo_argument(reference) {
@@ -174,10 +172,6 @@ impl<'a, 't> Evaluator<'a, 't> {
         }
     }
 
-    fn symbol(&self, name: camfort_syntax::Name) -> Option<SymbolId> {
-        Some(self.canonical_symbol(self.context.resolved.symbol_at(self.context.statement, name)?))
-    }
-
     /// Returns the variable that a symbol denotes. An associate name of a whole variable is replaced by that variable,
     /// except in `paper` mode.
     fn canonical_symbol(&self, symbol: SymbolId) -> SymbolId {
@@ -196,44 +190,43 @@ impl<'a, 't> Evaluator<'a, 't> {
     pub(super) fn opaque(&self, expression: &Expression) -> Vec<Index> {
         let mut dependencies = OpaqueDependencies::default();
         let mut replaced: BTreeSet<SymbolId> = BTreeSet::new();
-        let mut settled: Vec<Span> = Vec::new();
+        let mut constant_spans: Vec<Span> = Vec::new();
         walk_subexpressions(expression, &mut |inner| {
             let ExpressionKind::Reference(reference) = &inner.kind else { return };
-            if settled.iter().any(|span| span.encloses(inner.span)) {
+            if constant_spans.iter().any(|span| span.encloses(inner.span)) {
                 return;
             }
             if self.context.integer_constant(inner).is_some() || self.context.is_inquiry(reference) {
-                settled.push(inner.span);
+                constant_spans.push(inner.span);
             } else {
-                self.note_reference(reference, &mut dependencies, &mut replaced);
+                self.record_reference(reference, &mut dependencies, &mut replaced);
             }
         });
         // The same text is a different index if its variables have different values.
-        let mut meanings = Vec::new();
+        let mut replaced_values = Vec::new();
         for symbol in replaced {
             let values = self.variable_values(symbol).unwrap_or_default();
-            values.iter().for_each(|value| {
+            for value in &values {
                 dependencies.variables.extend(value.variables());
                 dependencies.add(&value.inside);
-            });
+            }
             let forms: Vec<IndexSum> = values.into_iter().map(|value| value.form).collect();
             let is_large = limits::exceeds!(opaque::size(&forms), MAX_REPLACED_SIZE);
-            meanings.push((
-                symbol,
-                if is_large { ReplacedValues::At(self.position) } else { ReplacedValues::Listed(forms) },
-            ));
+            let values = if is_large { ReplacedValues::At(self.position) } else { ReplacedValues::Listed(forms) };
+            replaced_values.push((symbol, values));
         }
-        vec![Index::opaque(OpaqueKey::Expression(self.context.text(expression.span), meanings), dependencies)]
+        vec![Index::opaque(OpaqueKey::Expression(self.context.text(expression.span), replaced_values), dependencies)]
     }
 
-    fn note_reference(
+    fn record_reference(
         &self,
         reference: &Reference,
         dependencies: &mut OpaqueDependencies,
         replaced: &mut BTreeSet<SymbolId>,
     ) {
         let Some(first) = reference.parts.first() else { return };
-        let Some(symbol) = self.symbol(first.name.name) else { return };
+        let Some(symbol) = self.context.resolved.symbol_at(self.context.statement, first.name.name) else { return };
+        let symbol = self.canonical_symbol(symbol);
         for class in self.context.resolved.classify(self.context.tree, self.context.statement, reference) {
             match class {
                 PartClass::Array { .. } => {

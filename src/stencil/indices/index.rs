@@ -27,10 +27,7 @@ pub enum IndexAtom {
 
 impl IndexAtom {
     fn variable(&self) -> Option<SymbolId> {
-        match self {
-            IndexAtom::Variable(symbol) => Some(*symbol),
-            IndexAtom::Opaque(_) => None,
-        }
+        if let IndexAtom::Variable(symbol) = self { Some(*symbol) } else { None }
     }
 }
 
@@ -121,6 +118,16 @@ impl Index {
         Index { form: Affine::atom(IndexAtom::Opaque(Arc::new(key))), inside: dependencies, ..Index::default() }
     }
 
+    /// Creates an opaque index that depends on no variable.
+    pub fn unknown(key: OpaqueKey) -> Self {
+        Index::opaque(key, OpaqueDependencies::default())
+    }
+
+    /// Creates an opaque index that takes several values, as the variable of an implied DO does.
+    pub fn several(key: OpaqueKey) -> Self {
+        Index::opaque(key, OpaqueDependencies { runs_over: true, ..OpaqueDependencies::default() })
+    }
+
     /// Returns every scalar variable in the index, including those inside opaque atoms.
     pub fn variables(&self) -> impl Iterator<Item = SymbolId> + '_ {
         self.form.atoms().filter_map(IndexAtom::variable).chain(self.inside.variables.iter().copied())
@@ -134,11 +141,7 @@ impl Index {
     /// Returns `self + factor * other`, or `None` on overflow.
     pub fn plus_scaled(&self, other: &Index, factor: i64) -> Option<Index> {
         let form = self.form.clone().checked_add_multiple(&other.form, factor)?;
-        let mut sum = Index {
-            form,
-            inside: OpaqueDependencies::default(),
-            derivation: self.derivation.combine(other.derivation),
-        };
+        let mut sum = Index { form, derivation: self.derivation.combine(other.derivation), ..Index::default() };
         // Terms that cancel out do not count.
         if !sum.is_linear() {
             sum.inside = self.inside.clone();
@@ -197,8 +200,8 @@ pub fn are_paired(left: &[Option<BlockId>], right: &[Option<BlockId>]) -> Option
 /// values of a periodic or clamped index.
 pub fn computed(mut values: Vec<Index>, is_at_border: bool) -> Vec<Index> {
     for value in &mut values {
-        value.derivation =
-            Derivation { is_computed: true, at_border: is_at_border || value.derivation.at_border, ..value.derivation };
+        value.derivation.is_computed = true;
+        value.derivation.at_border |= is_at_border;
     }
     values
 }

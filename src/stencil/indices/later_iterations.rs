@@ -25,8 +25,8 @@ impl ValueContext<'_> {
                 return None;
             }
             let id = self.flow.loops.innermost(position)?;
-            let cached_statement = self.memo.executed_until.borrow().get(&position).copied();
-            let last = cached_statement.unwrap_or_else(|| self.executed_until(id, position));
+            let cached = self.memo.executed_until.borrow().get(&position).copied();
+            let last = cached.unwrap_or_else(|| self.executed_until(id, position));
             self.memo.executed_until.borrow_mut().insert(position, last);
             (self.flow.statements[use_position] <= last?).then_some(id)
         };
@@ -46,8 +46,7 @@ impl ValueContext<'_> {
         };
         let mut construct = &self.tree.constructs[self.tree.construct_of[assignment]?];
         while construct.kind == ConstructKind::If {
-            let (before, _) =
-                construct.headers.split_at(construct.headers.partition_point(|&header| header < assignment));
+            let before = &construct.headers[..construct.headers.partition_point(|&header| header < assignment)];
             let (&own_header, earlier) = before.split_last()?;
             if self.is_taken(id, own_header) != Some(true)
                 || earlier.iter().any(|&header| self.is_taken(id, header) != Some(false))

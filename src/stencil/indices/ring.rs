@@ -7,9 +7,7 @@
 use camfort_semantics::flow::{LoopId, canonical_symbol};
 use camfort_semantics::names::SymbolId;
 use camfort_syntax::visit::{walk_expressions, walk_subexpressions};
-use camfort_syntax::{
-    BinaryOperator, ConcurrentHeader, DoControl, Expression, ExpressionKind, StatementId, StatementKind,
-};
+use camfort_syntax::{BinaryOperator, DoControl, Expression, ExpressionKind, StatementId, StatementKind};
 
 use super::context::ValueContext;
 use super::evaluator::Evaluator;
@@ -38,8 +36,8 @@ impl ValueContext<'_> {
             Some(_) => (last, first),
             None => return false,
         };
-        let left = size.plus_scaled(&highest, -1).and_then(|left| left.plus_scaled(&lowest, 1));
-        left.and_then(|left| left.form.as_constant()).is_some_and(|left| left >= 1)
+        let slack = size.plus_scaled(&highest, -1).and_then(|rest| rest.plus_scaled(&lowest, 1));
+        slack.and_then(|slack| slack.form.as_constant()).is_some_and(|slack| slack >= 1)
     }
 
     /// Returns the first and the last value of a loop's variable.
@@ -50,7 +48,11 @@ impl ValueContext<'_> {
             StatementKind::Do { control: DoControl::Counted { lower, upper, .. }, .. } => (&**lower, &**upper),
             StatementKind::Do { control: DoControl::Concurrent(header), .. }
             | StatementKind::ForallConstruct(header)
-            | StatementKind::Forall { header, .. } => self.concurrent_bounds(id, header, symbol)?,
+            | StatementKind::Forall { header, .. } => {
+                let index = flow_loop.variables.iter().position(|variable| variable.symbol == symbol)?;
+                let control = header.controls.get(index)?;
+                (&control.lower, &control.upper)
+            }
             _ => return None,
         };
         let evaluator = Evaluator::new(self, flow_loop.first_position);
@@ -59,17 +61,6 @@ impl ValueContext<'_> {
             values.pop().filter(|_| values.is_empty())
         };
         Some((value(lower)?, value(upper)?))
-    }
-
-    fn concurrent_bounds<'h>(
-        &self,
-        id: LoopId,
-        header: &'h ConcurrentHeader,
-        symbol: SymbolId,
-    ) -> Option<(&'h Expression, &'h Expression)> {
-        let index = self.flow.loops.loops[id].variables.iter().position(|variable| variable.symbol == symbol)?;
-        let control = header.controls.get(index)?;
-        Some((&control.lower, &control.upper))
     }
 
     /// Returns whether a loop divides an expression that contains its counter by `divisor`, as in `(i - 1) / n`.
@@ -87,11 +78,10 @@ impl ValueContext<'_> {
     fn divisors(&self, id: LoopId, symbol: SymbolId) -> Vec<IndexSum> {
         let mut divisors = Vec::new();
         let positions = self.flow.positions_of(id);
-        for (position, &statement) in
-            self.flow.statements.iter_enumerated().filter(|(position, _)| positions.contains(position))
-        {
+        let statements = self.flow.statements.iter_enumerated();
+        for (position, &statement) in statements.filter(|(position, _)| positions.contains(position)) {
             let evaluator = Evaluator::new(self, position);
-            let mut note = |expression: &Expression| {
+            let mut record_divisors = |expression: &Expression| {
                 let ExpressionKind::Binary(operations) = &expression.kind else { return };
                 for (index, (operator, divisor)) in operations.rest.iter().enumerate() {
                     let mut divided = operations.operands().take(index + 1);
@@ -102,7 +92,7 @@ impl ValueContext<'_> {
                     }
                 }
             };
-            walk_expressions(&self.tree.names, &self.tree.statements[statement].kind, &mut note);
+            walk_expressions(&self.tree.names, &self.tree.statements[statement].kind, &mut record_divisors);
         }
         divisors
     }

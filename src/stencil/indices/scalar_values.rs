@@ -16,7 +16,7 @@ use camfort_syntax::{Expression, ExpressionKind, Intent, StatementKind};
 
 use super::context::ValueContext;
 use super::evaluator::Evaluator;
-use super::index::{Index, IndexAtom, IndexSelection, OpaqueDependencies, VALUES, computed};
+use super::index::{Index, IndexAtom, IndexSelection, VALUES, computed};
 use super::opaque::OpaqueKey;
 
 /// The maximum length of a chain of assignments that is followed.
@@ -30,9 +30,7 @@ const MIN_WRAP_DISTANCE: i64 = 4;
 /// The part of the program in which a variable must be invariant to stay symbolic.
 #[derive(Clone, Copy)]
 enum LoopOrUnit {
-    /// In a loop.
     Loop(LoopId),
-    /// In the whole unit.
     Unit,
 }
 
@@ -48,7 +46,6 @@ impl ValueContext<'_> {
         counters.find(|(_, variable)| variable.symbol == symbol).map(|(id, _)| id)
     }
 
-    /// Whether a variable is an integer.
     pub fn is_integer(&self, symbol: SymbolId) -> bool {
         self.resolved.symbol(symbol).type_.is_some_and(|type_| type_.is_integer())
     }
@@ -93,12 +90,12 @@ impl ValueContext<'_> {
         if !may_be_index || self.is_loop_counter(position, symbol) {
             return None;
         }
-        let extent = self.invariance_scope(position)?;
+        let scope = self.invariance_scope(position)?;
         let key = (position, symbol);
         if let Some(cached_values) = self.memo.values.borrow().get(&key) {
             return cached_values.clone();
         }
-        if !is_associated && (!self.changes(extent, symbol) || self.may_change_indirectly(extent, symbol)) {
+        if !is_associated && (!self.changes(scope, symbol) || self.may_change_indirectly(scope, symbol)) {
             return None;
         }
         let query_count = self.memo.query_count.get() + 1;
@@ -112,9 +109,9 @@ impl ValueContext<'_> {
             return None;
         }
         let values = if is_associated {
-            self.selected(position, symbol)
+            self.selector_values(position, symbol)
         } else {
-            self.reaching_values(position, symbol, extent)
+            self.reaching_values(position, symbol, scope)
         };
         self.memo.in_progress.borrow_mut().remove(&key);
         let values: Option<Rc<[Index]>> = values.map(Rc::from);
@@ -130,23 +127,22 @@ impl ValueContext<'_> {
 
     /// Returns the values of an associate name whose selector is an expression. The selector is evaluated at the start
     /// of the construct.
-    fn selected(&self, use_position: FlowPosition, symbol: SymbolId) -> Option<Vec<Index>> {
+    fn selector_values(&self, use_position: FlowPosition, symbol: SymbolId) -> Option<Vec<Index>> {
         let (statement, selector) = selector_of(self.tree, self.resolved, symbol)?;
         let position = self.flow.position(statement)?;
-        let values = Evaluator::new(self, position).evaluate(selector);
-        let values = computed(values, false);
+        let values = computed(Evaluator::new(self, position).evaluate(selector), false);
         values.iter().all(|value| self.has_same_meaning(use_position, position, value)).then_some(values)
     }
 
     /// Returns the values that the reaching assignments give to a scalar at a position.
-    fn reaching_values(&self, position: FlowPosition, symbol: SymbolId, extent: LoopOrUnit) -> Option<Vec<Index>> {
+    fn reaching_values(&self, position: FlowPosition, symbol: SymbolId, scope: LoopOrUnit) -> Option<Vec<Index>> {
         let variable = self.flow.effects.variables.get(symbol, Vec::new())?;
         let mut uses = self.flow.uses_at(position);
         let use_index = uses.find(|&index| self.flow.effects.uses[index].variable == variable)?;
         if self.may_change_in_condition(position, variable) {
             return None;
         }
-        let reaching = self.definitions_at_most(use_index, VALUES)?;
+        let reaching = self.flow.reaching_at_most(use_index, VALUES)?;
         let mut values: Vec<Index> = Vec::new();
         for &reaching_definition in &reaching {
             let defined = self.flow.effects.definitions[reaching_definition.definition].position;
@@ -154,7 +150,7 @@ impl ValueContext<'_> {
             let is_same_execution = distance.is_empty() && self.is_inside_loop_of(position, defined);
             let is_one_of_several = reaching.len() > 1;
             let selection = if is_one_of_several { self.selection(defined, position) } else { IndexSelection::Always };
-            for mut value in self.assigned_values(position, symbol, reaching_definition, &distance, extent)? {
+            for mut value in self.assigned_values(position, symbol, reaching_definition, &distance, scope)? {
                 if !is_same_execution {
                     // The origin of an earlier value does not pair it with other values.
                     value.derivation.origin = None;
@@ -199,16 +195,15 @@ impl ValueContext<'_> {
         symbol: SymbolId,
         reaching: ReachingDefinition,
         distance: &[(LoopId, Option<i64>)],
-        extent: LoopOrUnit,
+        scope: LoopOrUnit,
     ) -> Option<Vec<Index>> {
         let definition = self.flow.effects.definitions[reaching.definition];
         let defined = definition.position;
-        if let LoopOrUnit::Loop(outermost) = extent
+        if let LoopOrUnit::Loop(outermost) = scope
             && !self.flow.positions_of(outermost).contains(&defined)
         {
             // The value is unknown, but invariant in the loops.
-            let fixed = Index::opaque(OpaqueKey::Assigned(symbol, defined), OpaqueDependencies::default());
-            return Some(vec![fixed]);
+            return Some(vec![Index::unknown(OpaqueKey::Assigned(symbol, defined))]);
         }
         if definition.kind != DefinitionKind::Assignment {
             return None;
@@ -232,11 +227,11 @@ impl ValueContext<'_> {
     /// unchanged, or be the counter of a loop around both positions.
     pub fn has_same_meaning(&self, position: FlowPosition, defined: FlowPosition, value: &Index) -> bool {
         let common = self.common_loop(position, defined);
-        let extent = self.invariance_scope(defined);
+        let scope = self.invariance_scope(defined);
         value.variables().all(|symbol| match self.loop_with_counter(defined, symbol) {
             Some(counting) => self.flow.loops.self_and_ancestors(common).any(|id| id == counting),
             None => {
-                let changes = extent.is_some_and(|extent| self.changes(extent, symbol));
+                let changes = scope.is_some_and(|scope| self.changes(scope, symbol));
                 !changes && !self.is_loop_counter(position, symbol)
             }
         })
@@ -244,9 +239,9 @@ impl ValueContext<'_> {
 
     /// Returns whether a value is invariant in all loops around a position.
     pub fn is_invariant(&self, position: FlowPosition, value: &Index) -> bool {
-        let Some(extent) = self.invariance_scope(position) else { return true };
+        let Some(scope) = self.invariance_scope(position) else { return true };
         let mut symbols = value.variables().chain(value.inside.arrays.iter().copied());
-        !value.inside.calls && !symbols.any(|symbol| self.changes(extent, symbol))
+        !value.inside.calls && !symbols.any(|symbol| self.changes(scope, symbol))
     }
 
     /// Rewrites a value that was computed some `iterations` earlier in terms of the current loop counter: with step 1,
@@ -285,60 +280,55 @@ impl ValueContext<'_> {
     }
 
     /// Returns whether a variable or array may change in a loop or unit, directly or through an alias.
-    fn changes(&self, extent: LoopOrUnit, symbol: SymbolId) -> bool {
+    fn changes(&self, scope: LoopOrUnit, symbol: SymbolId) -> bool {
         let symbol = canonical_symbol(self.resolved, symbol);
         let variable = self.resolved.symbol(symbol);
         if let SymbolKind::AssociateName { statement, .. } = variable.kind {
             // The name stands for an expression, evaluated where the construct begins.
-            let is_inside = self.flow.position(statement).is_some_and(|position| self.is_in_scope(extent, position));
-            return is_inside || self.is_changed(extent, symbol);
+            let is_inside = self.flow.position(statement).is_some_and(|position| self.is_in_scope(scope, position));
+            return is_inside || self.is_changed(scope, symbol);
         }
-        self.is_changed(extent, symbol) || self.may_change_indirectly(extent, symbol)
+        self.is_changed(scope, symbol) || self.may_change_indirectly(scope, symbol)
     }
 
-    /// Returns whether a variable may change anywhere in the unit.
     pub fn changes_in_unit(&self, symbol: SymbolId) -> bool {
         self.changes(LoopOrUnit::Unit, symbol)
     }
 
-    /// Returns whether a variable may change in a loop.
     pub fn may_change_in_loop(&self, outermost: LoopId, symbol: SymbolId) -> bool {
         self.changes(LoopOrUnit::Loop(outermost), symbol)
     }
 
-    fn is_in_scope(&self, extent: LoopOrUnit, position: FlowPosition) -> bool {
-        match extent {
+    fn is_in_scope(&self, scope: LoopOrUnit, position: FlowPosition) -> bool {
+        match scope {
             LoopOrUnit::Loop(id) => self.flow.positions_of(id).contains(&position),
             LoopOrUnit::Unit => true,
         }
     }
 
-    fn is_changed(&self, extent: LoopOrUnit, symbol: SymbolId) -> bool {
-        match extent {
+    fn is_changed(&self, scope: LoopOrUnit, symbol: SymbolId) -> bool {
+        match scope {
             LoopOrUnit::Loop(id) => self.flow.changes_in(id, symbol),
             LoopOrUnit::Unit => self.flow.effects.changes_anywhere(symbol),
         }
     }
 
     /// Returns whether a variable may change other than through its own name in this unit.
-    fn may_change_indirectly(&self, extent: LoopOrUnit, symbol: SymbolId) -> bool {
+    fn may_change_indirectly(&self, scope: LoopOrUnit, symbol: SymbolId) -> bool {
         let variable = self.resolved.symbol(symbol);
         // Any procedure can change COMMON and module variables, and internal procedures can change their host's.
         let is_shared = variable.in_common || variable.use_associated || variable.is_doubtful;
         let by_calls = (is_shared || self.changed_by_internal.contains(&symbol)) && variable.intent != Some(Intent::In);
-        let has_other_names =
-            |candidate: &Symbol| candidate.is_equivalenced || candidate.is_pointer || candidate.is_target;
-        let calls = || match extent {
+        let has_aliases = |candidate: &Symbol| candidate.is_equivalenced || candidate.is_pointer || candidate.is_target;
+        let calls = || match scope {
             LoopOrUnit::Loop(id) => self.flow.has_impure_call_in(id),
             LoopOrUnit::Unit => !self.flow.effects.calls.is_empty(),
         };
-        let others_change = || match extent {
-            LoopOrUnit::Loop(id) => {
-                self.flow.changed_in(id).any(|changed| has_other_names(self.resolved.symbol(changed)))
-            }
+        let others_change = || match scope {
+            LoopOrUnit::Loop(id) => self.flow.changed_in(id).any(|changed| has_aliases(self.resolved.symbol(changed))),
             LoopOrUnit::Unit => true,
         };
-        variable.is_volatile || (by_calls && calls()) || (has_other_names(variable) && others_change())
+        variable.is_volatile || (by_calls && calls()) || (has_aliases(variable) && others_change())
     }
 }
 

@@ -12,7 +12,7 @@ use camfort_syntax::Tree;
 use super::included::{IncludedInsertions, Inclusion, InclusionAgreement, inclusions};
 use super::outcome::InferOutcome;
 use super::{Inference, InferenceFilter, branches, insertions};
-use crate::check::{self, CheckRequest, CheckedFile, Require};
+use crate::check::{CheckedFile, Require};
 use crate::computations::FileReadSummaries;
 use crate::{AnalysisDepth, StencilOptions, Stencils, rules, summarise};
 
@@ -32,8 +32,8 @@ pub struct InferOptions {
 
 impl Default for InferOptions {
     fn default() -> Self {
-        let (stencils, narrowing) = (StencilOptions::default(), InferenceFilter::default());
-        InferOptions { stencils, marker: '=', line_length: None, filter: narrowing, neighbours_only: false }
+        let (stencils, filter) = (StencilOptions::default(), InferenceFilter::default());
+        InferOptions { stencils, marker: '=', line_length: None, filter, neighbours_only: false }
     }
 }
 
@@ -57,9 +57,9 @@ impl Analysis for Infer {
     type Outcome = InferOutcome;
 
     fn new(options: InferOptions) -> Self {
-        let InferOptions { stencils, marker, line_length, filter: narrowing, neighbours_only } = options;
+        let InferOptions { stencils, marker, line_length, filter, neighbours_only } = options;
         let inclusions = PerFile::default();
-        Infer { stencils: Stencils::new(stencils), marker, line_length, filter: narrowing, neighbours_only, inclusions }
+        Infer { stencils: Stencils::new(stencils), marker, line_length, filter, neighbours_only, inclusions }
     }
 
     fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
@@ -70,9 +70,10 @@ impl Analysis for Infer {
         let (mut inference, mut checked) = self.infer_and_check(view, context);
         let included = self.agreed_included_insertions(view, context, &mut inference, &checked);
         self.filter.apply(view.texts(), &mut inference);
-        let insertions = match checked.violated_rules.is_empty() {
-            true => insertions(view.tree(), &inference, &checked.covered, self.marker),
-            false => Vec::new(),
+        let insertions = if checked.violated_rules.is_empty() {
+            insertions(view.tree(), &inference, &checked.covered, self.marker)
+        } else {
+            Vec::new()
         };
         if !insertions.is_empty() {
             warn_of_guessed_form(view.tree(), &mut checked.findings);
@@ -88,8 +89,8 @@ impl Analysis for Infer {
     }
 
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> InferOutcome) -> InferOutcome {
-        let (primary, other_outcomes) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
-        branches::merge_configurations(view, primary, other_outcomes)
+        let (primary, others) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
+        branches::merge_configurations(view, primary, others)
     }
 }
 
@@ -101,16 +102,7 @@ impl Infer {
         context: &Context<'_, FileReadSummaries>,
     ) -> (Inference, CheckedFile) {
         let file = self.stencils.analyse_file(view, context, AnalysisDepth::Inference);
-        let request = CheckRequest {
-            require: Require::Nothing,
-            registry: self.stencils.options.rules,
-            levels: &self.stencils.options.levels,
-            is_input_file: &|included| context.project.contains_file(included),
-            filter: None,
-        };
-        let scopes = file.scopes();
-        let front_end = view.front_end_findings();
-        let mut checked = check::check(file.check_input(&scopes), &mut self.stencils.solver(), request, front_end);
+        let mut checked = self.stencils.check(&file, context, Require::Nothing, None);
         remove_check_only_findings(&mut checked);
         let mut inference = file.inference;
         if self.neighbours_only {

@@ -16,13 +16,13 @@ use super::{InferOutcome, InferredComputation, Reason};
 pub(super) fn merge_configurations(
     view: &FileView<'_>,
     mut merged: InferOutcome,
-    other_outcomes: Vec<InferOutcome>,
+    others: Vec<InferOutcome>,
 ) -> InferOutcome {
-    if other_outcomes.is_empty() {
+    if others.is_empty() {
         return merged;
     }
     let views = view.configurations();
-    let outcomes: Vec<&InferOutcome> = [&merged].into_iter().chain(&other_outcomes).collect();
+    let outcomes: Vec<&InferOutcome> = [&merged].into_iter().chain(&others).collect();
     let (insertions, disputed) = agreed_insertions(&views, &outcomes);
     merged.insertions = insertions;
     withdraw_disputed(view, &mut merged.inference.computations, &disputed);
@@ -30,7 +30,7 @@ pub(super) fn merge_configurations(
     let mut seen: FxHashSet<Span> =
         merged.inference.computations.iter().map(|computation| translate(computation.span)).collect();
     let mut first_id = view.tree().statements.len() as u32;
-    for (further_view, mut outcome) in views[1..].iter().zip(other_outcomes) {
+    for (further_view, mut outcome) in views[1..].iter().zip(others) {
         withdraw_disputed(further_view, &mut outcome.inference.computations, &disputed);
         let translate = view.all_texts().span_converter(further_view.texts());
         let renumber = |statement: StatementId| StatementId::from_raw(first_id + statement.raw());
@@ -89,18 +89,10 @@ fn relocated(
     translate: &dyn Fn(Span) -> Span,
     renumber: &dyn Fn(StatementId) -> StatementId,
 ) -> InferredComputation {
-    let InferredComputation {
-        statement,
-        insertion_statement: above,
-        span,
-        unspecified,
-        boundary_subscripts: borders,
-        reads,
-        ..
-    } = &mut computation;
+    let InferredComputation { statement, insertion_statement: above, span, .. } = &mut computation;
     (*statement, *above, *span) = (renumber(*statement), renumber(*above), translate(*span));
-    unspecified.iter_mut().for_each(|array| array.span = translate(array.span));
-    borders.iter_mut().for_each(|border| border.span = translate(border.span));
-    reads.iter_mut().for_each(|read| read.span = translate(read.span));
+    computation.unspecified.iter_mut().for_each(|array| array.span = translate(array.span));
+    computation.boundary_subscripts.iter_mut().for_each(|border| border.span = translate(border.span));
+    computation.reads.iter_mut().for_each(|read| read.span = translate(read.span));
     computation
 }

@@ -46,12 +46,8 @@ pub struct Language {
 /// Infers the specifications of all computations of a file.
 pub fn infer(tree: &Tree, computations: &[Computation], options: InferenceOptions, cache: &DraftCache) -> Inference {
     let roots = computations.iter().filter(|computation| computation.is_root);
-    let insertion_points = InsertionPoints::new(tree, computations.iter());
-    Inference {
-        computations: roots
-            .map(|computation| infer_computation(tree, computation, &insertion_points, options, cache))
-            .collect(),
-    }
+    let points = InsertionPoints::new(tree, computations.iter());
+    Inference { computations: roots.map(|root| infer_computation(tree, root, &points, options, cache)).collect() }
 }
 
 /// A specification line without its list of arrays.
@@ -85,14 +81,8 @@ impl ReadPattern {
             specifiable_offsets(&access.reads, |_| language.fixed).iter().map(subscript_scheme).collect()
         };
         let ArrayAccess { kind, read_once, is_partial, ref constant_names, .. } = *access;
-        ReadPattern {
-            reads,
-            paper: language.paper,
-            kind,
-            read_once,
-            is_partial,
-            constant_names: constant_names.clone(),
-        }
+        let constant_names = constant_names.clone();
+        ReadPattern { reads, paper: language.paper, kind, read_once, is_partial, constant_names }
     }
 
     /// Returns the regions for these reads: one exact region, one or two bounds, or nothing.
@@ -137,15 +127,13 @@ impl DraftCache {
 fn infer_computation(
     tree: &Tree,
     computation: &Computation,
-    insertion_points: &InsertionPoints<'_>,
+    points: &InsertionPoints<'_>,
     options: InferenceOptions,
     cache: &DraftCache,
 ) -> InferredComputation {
     let mut inferred = InferredComputation {
         statement: computation.statement,
-        insertion_statement: insertion_points
-            .insertion_statement(computation.statement)
-            .unwrap_or(computation.statement),
+        insertion_statement: points.insertion_statement(computation.statement).unwrap_or(computation.statement),
         span: tree.statements[computation.statement].span,
         unit: tree.unit_path(computation.unit),
         kind: computation.left.kind,
@@ -157,9 +145,8 @@ fn infer_computation(
         reads: if options.lists_reads { listed_reads(computation) } else { Vec::new() },
     };
     let mut lines = BTreeMap::new();
-    for (_, array) in
-        computation.arrays.iter().enumerate().filter(|(index, _)| !computation.index_lists.contains(index))
-    {
+    let arrays = computation.arrays.iter().enumerate();
+    for (_, array) in arrays.filter(|(index, _)| !computation.index_lists.contains(index)) {
         let access = match array {
             Ok(access) => access,
             Err(UndescribedArray { partial: Some(partial), .. })
@@ -169,11 +156,8 @@ fn infer_computation(
             }
             Err(undescribed) => {
                 inferred.reads_neighbour |= undescribed.upper_bound().is_some_and(ArrayAccess::reads_neighbour);
-                inferred.unspecified.push(UnspecifiedArray {
-                    variable: undescribed.spelling.clone(),
-                    reason: undescribed.reason,
-                    span: undescribed.span,
-                });
+                let UndescribedArray { reason, span, .. } = *undescribed;
+                inferred.unspecified.push(UnspecifiedArray { variable: undescribed.spelling.clone(), reason, span });
                 continue;
             }
         };
@@ -182,20 +166,17 @@ fn infer_computation(
             inferred.kind = access.kind;
         }
         let drafts = cache.drafts(access, options.language);
-        let obstacle = insertion_points.obstacle(computation, &access.spelling);
-        let reason = obstacle.or(drafts.is_empty().then_some(Reason::AbsoluteOnly));
-        match reason {
-            Some(reason) => {
-                let span =
-                    if obstacle.is_some() { inferred.span } else { blamed_read(access).unwrap_or(inferred.span) };
-                inferred.unspecified.push(UnspecifiedArray { variable: access.spelling.clone(), reason, span });
-            }
-            None => {
-                let border =
-                    access.boundary_subscript.map(|span| BoundarySubscript { variable: access.spelling.clone(), span });
-                inferred.boundary_subscripts.extend(border);
-                drafts.iter().flatten().for_each(|line| add_line(&mut lines, line, &access.spelling));
-            }
+        let obstacle = points.obstacle(computation, &access.spelling);
+        let variable = || access.spelling.clone();
+        if let Some(reason) = obstacle {
+            inferred.unspecified.push(UnspecifiedArray { variable: variable(), reason, span: inferred.span });
+        } else if drafts.is_empty() {
+            let span = blamed_read(access).unwrap_or(inferred.span);
+            inferred.unspecified.push(UnspecifiedArray { variable: variable(), reason: Reason::AbsoluteOnly, span });
+        } else {
+            let border = access.boundary_subscript.map(|span| BoundarySubscript { variable: variable(), span });
+            inferred.boundary_subscripts.extend(border);
+            drafts.iter().flatten().for_each(|line| add_line(&mut lines, line, &access.spelling));
         }
     }
     let specifications = lines.into_values().map(|(line, variables)| specification(line, variables));
@@ -256,26 +237,19 @@ fn blamed_read(access: &ArrayAccess) -> Option<Span> {
 
 fn specification(line: SpecificationDraft, mut variables: Vec<String>) -> InferredSpecification {
     variables.sort_by_cached_key(|name| (name.to_ascii_lowercase(), name.clone()));
-    InferredSpecification {
-        text: line.head + &variables.join(", "),
-        variables,
-        kind: line.kind,
-        read_once: line.read_once,
-        approximation: line.approximation,
-        region: line.region,
-        constant_names: line.constant_names,
-    }
+    let SpecificationDraft { head, kind, read_once, approximation, region, constant_names } = line;
+    let text = head + &variables.join(", ");
+    InferredSpecification { text, variables, kind, read_once, approximation, region, constant_names }
 }
 
 /// Returns the reads of a computation, array by array.
 fn listed_reads(computation: &Computation) -> Vec<ListedRead> {
-    let array_reads = |access: &ArrayAccess| {
-        let list_read = |read: &RelativeRead| ListedRead {
-            variable: access.spelling.clone(),
-            span: read.span,
-            indices: index_records(&read.offsets, &access.constant_names),
-        };
-        access.reads.iter().map(list_read).collect::<Vec<_>>()
-    };
-    computation.arrays.iter().filter_map(|array| array.as_ref().ok()).flat_map(array_reads).collect()
+    let mut reads = Vec::new();
+    for access in computation.arrays.iter().flatten() {
+        for read in &access.reads {
+            let indices = index_records(&read.offsets, &access.constant_names);
+            reads.push(ListedRead { variable: access.spelling.clone(), span: read.span, indices });
+        }
+    }
+    reads
 }

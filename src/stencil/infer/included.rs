@@ -8,7 +8,7 @@ use std::sync::Arc;
 use camfort_diagnostics::edit::LineInsertion;
 use camfort_project::workspace::Project;
 use camfort_source::Span;
-use camfort_syntax::Tree;
+use camfort_syntax::{StatementId, Tree};
 
 use super::insertions::{CoveredArrays, lines_above};
 use super::{Inference, InferredComputation, Reason};
@@ -80,13 +80,9 @@ impl InclusionAgreement<'_> {
     ) -> Vec<&'i mut InferredComputation> {
         let texts = &tree.source.texts;
         let is_included = !inference.computations.is_empty() && !self.project.includers(&texts.root().path).is_empty();
-        let computations =
-            inference.computations.iter_mut().filter(|computation| !computation.specifications.is_empty());
-        computations
-            .filter(|computation| {
-                is_included || !texts.is_in_root(tree.statements[computation.insertion_statement].span)
-            })
-            .collect()
+        let is_shared = |statement: StatementId| is_included || !texts.is_in_root(tree.statements[statement].span);
+        let specified = inference.computations.iter_mut().filter(|computation| !computation.specifications.is_empty());
+        specified.filter(|computation| is_shared(computation.insertion_statement)).collect()
     }
 
     /// Withdraws the specifications of each computation on which the including files disagree, and records the reason.
@@ -114,36 +110,21 @@ impl InclusionAgreement<'_> {
 
     /// Returns the comment lines to insert into the included files that are not themselves input files. If several
     /// files include the same file, the lines are returned only for the first of them.
-    pub(super) fn insertions(
-        &self,
-        tree: &Tree,
-        including: &Path,
-        inclusions: &[Inclusion],
-    ) -> Vec<IncludedInsertions> {
+    pub(super) fn insertions(&self, tree: &Tree, includer: &Path, inclusions: &[Inclusion]) -> Vec<IncludedInsertions> {
         let mut included_files: Vec<IncludedInsertions> = Vec::new();
         for Inclusion { path, .. } in inclusions {
-            let is_first = self.project.includers(path).first().is_some_and(|first| first == including);
-            if !is_first
-                || self.project.contains_file(path)
-                || included_files.iter().any(|included_file| included_file.path == *path)
-            {
+            let is_first = self.project.includers(path).first().is_some_and(|first| first == includer);
+            if !is_first || self.project.contains_file(path) || included_files.iter().any(|file| file.path == *path) {
                 continue;
             }
             // Each configuration, and each inclusion, may compile other lines of the file.
-            let lines: BTreeMap<_, _> = inclusions
-                .iter()
-                .filter(|inclusion| inclusion.path == *path)
-                .flat_map(|inclusion| &inclusion.lines)
-                .collect();
-            let agreed_lines =
-                lines.into_iter().filter(|(line, lines)| !lines.is_empty() && self.is_agreed(path, **line));
-            let insertions: Vec<LineInsertion> = agreed_lines.flat_map(|(_, lines)| lines.clone()).collect();
-            let text = tree.source.texts.find_by_path(path).filter(|_| !insertions.is_empty());
-            included_files.extend(text.map(|text| IncludedInsertions {
-                path: path.clone(),
-                bytes: text.bytes.clone(),
-                insertions,
-            }));
+            let path_inclusions = inclusions.iter().filter(|inclusion| inclusion.path == *path);
+            let lines: BTreeMap<_, _> = path_inclusions.flat_map(|inclusion| &inclusion.lines).collect();
+            let agreed = lines.into_iter().filter(|(line, lines)| !lines.is_empty() && self.is_agreed(path, **line));
+            let insertions: Vec<LineInsertion> = agreed.flat_map(|(_, lines)| lines.clone()).collect();
+            if let Some(text) = tree.source.texts.find_by_path(path).filter(|_| !insertions.is_empty()) {
+                included_files.push(IncludedInsertions { path: path.clone(), bytes: text.bytes.clone(), insertions });
+            }
         }
         included_files
     }

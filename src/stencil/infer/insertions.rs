@@ -56,7 +56,7 @@ pub fn insertion_point(tree: &Tree, computation: &InferredComputation, marker: c
     let span = tree.statements[computation.insertion_statement].span;
     let text = texts.text_at(span.start);
     let number = text.line_at(span.start - text.base);
-    let comment = match tree.source.form {
+    let prefix = match tree.source.form {
         // The build may compile such a file in free form, and so may some configurations here.
         _ if may_be_compiled_in_both_forms(tree) => format!("!{marker} ").into_bytes(),
         // An included file may be in the other form, and an exclamation mark in column 1 is valid in both.
@@ -68,7 +68,7 @@ pub fn insertion_point(tree: &Tree, computation: &InferredComputation, marker: c
             [&line[..blanks], format!("!{marker} ").as_bytes()].concat()
         }
     };
-    InsertionPoint { line: number, prefix: comment }
+    InsertionPoint { line: number, prefix }
 }
 
 fn may_be_compiled_in_both_forms(tree: &Tree) -> bool {
@@ -81,15 +81,11 @@ fn may_be_compiled_in_both_forms(tree: &Tree) -> bool {
 /// left.
 pub fn without_covered(specification: &InferredSpecification, covered: Option<&BTreeSet<String>>) -> Option<String> {
     let Some(covered) = covered else { return Some(specification.text.clone()) };
-    let left: Vec<&str> = specification
-        .variables
-        .iter()
-        .filter(|name| !covered.contains(&name.to_ascii_lowercase()))
-        .map(String::as_str)
-        .collect();
-    if left.is_empty() {
+    let names = specification.variables.iter().map(String::as_str);
+    let uncovered: Vec<&str> = names.filter(|name| !covered.contains(&name.to_ascii_lowercase())).collect();
+    if uncovered.is_empty() {
         return None;
     }
     let (region, _) = specification.text.rsplit_once(" :: ")?;
-    Some(format!("{region} :: {}", left.join(", ")))
+    Some(format!("{region} :: {}", uncovered.join(", ")))
 }

@@ -27,17 +27,12 @@ impl InferenceFilter {
         inference.computations.retain(|computation| self.accepts(texts, computation));
         if let Some(array) = &self.array {
             for computation in &mut inference.computations {
-                let specifications = std::mem::take(&mut computation.specifications);
-                computation.specifications = specifications
-                    .into_iter()
-                    .filter_map(|specification| restrict_to_array(specification, array))
-                    .collect();
+                let lines = std::mem::take(&mut computation.specifications).into_iter();
+                computation.specifications = lines.filter_map(|line| restrict_to_array(line, array)).collect();
                 computation.unspecified.retain(|unspecified| unspecified.variable.eq_ignore_ascii_case(array));
                 computation.boundary_subscripts.retain(|border| border.variable.eq_ignore_ascii_case(array));
             }
-            inference
-                .computations
-                .retain(|computation| !(computation.specifications.is_empty() && computation.unspecified.is_empty()));
+            inference.computations.retain(|root| !(root.specifications.is_empty() && root.unspecified.is_empty()));
         }
     }
 

@@ -4,10 +4,11 @@
 //! construct. A specification there applies to the only computation in the construct that reads the specified array.
 
 use camfort_source::{LogicalStatement, SourceNote};
-use camfort_syntax::{ConstructKind, StatementId, Tree};
+use camfort_syntax::{StatementId, Tree};
 use rustc_hash::FxHashMap;
 
 use super::Reason;
+use crate::attach::construct_end;
 use crate::computations::Computation;
 
 /// Finds the statements above which the inferred specification comments of a file are inserted.
@@ -52,7 +53,7 @@ impl<'t> InsertionPoints<'t> {
             return Ok(computation);
         }
         let first = StatementId::from_raw(computation.raw().saturating_sub(logical.position_on_line));
-        let is_enclosing = self.construct_end(first).is_some_and(|last| computation <= last);
+        let is_enclosing = construct_end(self.tree, first).is_some_and(|last| computation <= last);
         if is_enclosing && !self.differs_from_source(first) { Ok(first) } else { Err(Reason::SeveralStatementsOnLine) }
     }
 
@@ -69,30 +70,20 @@ impl<'t> InsertionPoints<'t> {
             Ok(above) if above == computation => None,
             Ok(above) => {
                 let readers = self.readers.get(&spelling.to_ascii_lowercase()).map_or(&[][..], Vec::as_slice);
-                let last = self.construct_end(above).unwrap_or(above);
+                let last = construct_end(self.tree, above).unwrap_or(above);
                 let is_another = |reader: &&StatementId| **reader != computation && (above..=last).contains(*reader);
                 readers.iter().find(is_another).map(|_| Reason::SeveralStatementsOnLine)
             }
         }
     }
 
-    /// Returns the last statement of the construct that `opening` begins, or `None` unless a specification above that
-    /// construct applies to its body.
-    fn construct_end(&self, opening: StatementId) -> Option<StatementId> {
-        let construct = &self.tree.constructs[self.tree.construct_of.get(opening).copied().flatten()?];
-        let applies_to_body =
-            matches!(construct.kind, ConstructKind::Do | ConstructKind::Forall | ConstructKind::Where);
-        (applies_to_body && construct.headers.first() == Some(&opening)).then_some(construct.last)
-    }
-
     /// Returns whether a statement differs from the text of its line in the input file, for example because of a macro.
     fn differs_from_source(&self, statement: StatementId) -> bool {
-        let span = self.logical_statement(statement).span;
+        let logical = self.logical_statement(statement);
+        let span = logical.span;
         let next = self.unexpanded_macros.partition_point(|start| *start < span.start);
         let is_unexpanded = self.unexpanded_macros.get(next).is_some_and(|start| *start < span.end);
-        is_unexpanded
-            || self.tree.is_fypp_generated(statement)
-            || begins_in_macro(self.tree, self.logical_statement(statement))
+        is_unexpanded || self.tree.is_fypp_generated(statement) || begins_in_macro(self.tree, logical)
     }
 
     fn logical_statement(&self, statement: StatementId) -> &LogicalStatement {

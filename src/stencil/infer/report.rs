@@ -74,16 +74,14 @@ impl Entry for ListedComputation<'_> {
         if self.selection.reasons {
             lines.extend(self.omission_reason().map(|text| format!("{faint}={faint:#} {text}")));
             let causes = group_by_cause(&self.computation.unspecified);
-            lines.extend(
-                causes.iter().map(|arrays| format!("{faint}={faint:#} {}", reason_text(texts, arrays, palette))),
-            );
+            let reasons = causes.iter().map(|arrays| reason_text(texts, arrays, palette));
+            lines.extend(reasons.map(|text| format!("{faint}={faint:#} {text}")));
         }
         lines
     }
 
     fn sentences(&self) -> Vec<(Span, String)> {
-        let mut sentences: Vec<(Span, String)> =
-            self.texts().into_iter().map(|text| (self.computation.span, text)).collect();
+        let mut sentences: Vec<_> = self.texts().into_iter().map(|text| (self.computation.span, text)).collect();
         if self.selection.reasons {
             sentences.extend(self.omission_reason().map(|text| (self.computation.span, text.to_owned())));
             sentences.extend(self.computation.unspecified.iter().map(|array| {
@@ -110,9 +108,8 @@ fn boundary_text(texts: &SourceTexts, border: &BoundarySubscript) -> String {
 fn group_by_cause(unspecified: &[UnspecifiedArray]) -> Vec<Vec<&UnspecifiedArray>> {
     let mut groups: Vec<Vec<&UnspecifiedArray>> = Vec::new();
     for array in unspecified {
-        let same_cause = |group: &&mut Vec<&UnspecifiedArray>| {
-            group.first().is_some_and(|first| (first.reason, first.span) == (array.reason, array.span))
-        };
+        let same_cause =
+            |group: &&mut Vec<&UnspecifiedArray>| (group[0].reason, group[0].span) == (array.reason, array.span);
         match groups.iter_mut().find(same_cause) {
             Some(group) => group.push(array),
             None => groups.push(vec![array]),
@@ -128,9 +125,10 @@ fn reason_text(texts: &SourceTexts, arrays: &[&UnspecifiedArray], palette: &Pale
     let (reason, explanation) = (first.reason.name(), first.reason.explanation());
     let Palette { strong, faint, .. } = palette;
     let location = Location::from_span(texts, first.span);
-    let position = match texts.is_in_root(first.span) {
-        true => format!("{}:{}", location.start.line, location.start.column),
-        false => position_text(&location.path, location.start),
+    let position = if texts.is_in_root(first.span) {
+        format!("{}:{}", location.start.line, location.start.column)
+    } else {
+        position_text(&location.path, location.start)
     };
     let cause = match quoted(texts.bytes(first.span)) {
         Some(source) => format!("{source} at {position}"),
@@ -178,41 +176,28 @@ struct BorderRecord<'i> {
 
 impl<'i> ComputationRecord<'i> {
     fn new(texts: &SourceTexts, computation: &'i InferredComputation) -> Self {
-        let InferredComputation {
-            span,
-            unit,
-            kind,
-            specifications,
-            unspecified,
-            boundary_subscripts: borders,
-            reads,
-            ..
-        } = computation;
-        let specifications = specifications.iter().map(|specification| SpecificationRecord {
-            text: &specification.text,
-            kind: kind_name(specification.kind),
-            variables: &specification.variables,
-            read_once: specification.read_once,
-            approximation: match specification.approximation {
+        let InferredComputation { span, unit, kind, specifications, unspecified, reads, .. } = computation;
+        let specifications = specifications.iter().map(|line| SpecificationRecord {
+            text: &line.text,
+            kind: kind_name(line.kind),
+            variables: &line.variables,
+            read_once: line.read_once,
+            approximation: match line.approximation {
                 Approximation::Exact => "exact",
                 Approximation::AtLeast => "atLeast",
                 Approximation::AtMost => "atMost",
             },
-            region: specification
-                .region
-                .schemes()
-                .iter()
-                .map(|scheme| range_records(scheme, &specification.constant_names))
-                .collect(),
+            region: line.region.schemes().iter().map(|scheme| range_records(scheme, &line.constant_names)).collect(),
         });
         let unspecified = unspecified.iter().map(|array| UnspecifiedRecord {
             variable: &array.variable,
             reason: array.reason.name(),
             span: SpanRecord::new(texts, array.span),
         });
-        let borders = borders
+        let borders = computation
+            .boundary_subscripts
             .iter()
-            .map(|border| BorderRecord { variable: &border.variable, span: SpanRecord::new(texts, border.span) });
+            .map(|BoundarySubscript { variable, span }| BorderRecord { variable, span: SpanRecord::new(texts, *span) });
         ComputationRecord {
             path: path_text(&texts.root().path),
             span: SpanRecord::new(texts, *span),

@@ -83,18 +83,19 @@ pub enum DenoteError {
 /// # Errors
 ///
 /// When a region variable is not in scope, a dimension exceeds the rank, or the expression is too large.
-pub fn denote(region: &Region, rank: usize, meanings: &RegionEnvironment<'_>) -> Result<Denotation, DenoteError> {
+pub fn denote(region: &Region, rank: usize, environment: &RegionEnvironment<'_>) -> Result<Denotation, DenoteError> {
     match region {
-        Region::Constant(constant) => denote_constant(constant, rank, meanings),
+        Region::Constant(constant) => denote_constant(constant, rank, environment),
         Region::Variable(name) => {
-            let meaning = (meanings.regions)(&name.key()).ok_or_else(|| DenoteError::UnknownVariable(name.clone()))?;
-            restrict(meaning, rank, name, meanings)
+            let meaning =
+                (environment.regions)(&name.key()).ok_or_else(|| DenoteError::UnknownVariable(name.clone()))?;
+            restrict(meaning, rank, name, environment)
         }
         Region::Sum(operands) => {
             let mut schemes = Vec::new();
             let mut sum = Denotation { union: UnionNormalForm::empty(rank), product_count: 0, names: BTreeMap::new() };
             for operand in operands {
-                let meaning = denote(operand, rank, meanings)?;
+                let meaning = denote(operand, rank, environment)?;
                 sum.product_count = sum.product_count.saturating_add(meaning.product_count);
                 sum.names.extend(meaning.names);
                 schemes.extend(meaning.union.schemes().iter().cloned());
@@ -106,7 +107,7 @@ pub fn denote(region: &Region, rank: usize, meanings: &RegionEnvironment<'_>) ->
             let mut meaning =
                 Denotation { union: UnionNormalForm::unconstrained(rank), product_count: 1, names: BTreeMap::new() };
             for operand in operands {
-                let next = denote(operand, rank, meanings)?;
+                let next = denote(operand, rank, environment)?;
                 meaning.product_count = meaning.product_count.saturating_mul(next.product_count);
                 meaning.names.extend(next.names);
                 let common = intersect(&meaning.union, &next.union)?;
@@ -128,7 +129,7 @@ pub fn shorter_region(meaning: &Denotation) -> Option<Region> {
 fn denote_constant(
     constant: &RegionConstant,
     rank: usize,
-    meanings: &RegionEnvironment<'_>,
+    environment: &RegionEnvironment<'_>,
 ) -> Result<Denotation, DenoteError> {
     let dimension = constant.dimension();
     if dimension > rank {
@@ -139,14 +140,13 @@ fn denote_constant(
         Some(name) => {
             let key = name.key();
             let (base, offset) = key.split_at(key.find(['+', '-']).unwrap_or(key.len()));
-            let value = (meanings.constants)(base).and_then(|value| value.checked_add(offset.parse().unwrap_or(0)));
-            let value = value.map(DecodedIndex::Fixed);
-            let encodable_index = value.and_then(|index| Some((index, index.encode()?)));
-            let index = encodable_index.map_or_else(|| DecodedIndex::named(&name.text), |(index, _)| index);
+            let value = (environment.constants)(base).and_then(|value| value.checked_add(offset.parse().unwrap_or(0)));
+            let fixed = value.map(DecodedIndex::Fixed).filter(|index| index.encode().is_some());
+            let index = fixed.unwrap_or_else(|| DecodedIndex::named(&name.text));
             names.extend(index.encode().map(|code| ((dimension, code), name.text.clone())));
             Interval::from_index(index)
         }
-        None => meanings.without_redundant_along(&constant.interval(), dimension - 1),
+        None => environment.without_redundant_along(&constant.interval(), dimension - 1),
     };
     let component =
         |position| if position + 1 == dimension { Component::Within(interval) } else { Component::Unconstrained };
@@ -160,7 +160,7 @@ fn restrict(
     meaning: Denotation,
     rank: usize,
     name: &SpelledName,
-    meanings: &RegionEnvironment<'_>,
+    environment: &RegionEnvironment<'_>,
 ) -> Result<Denotation, DenoteError> {
     let constrained =
         |scheme: &IntervalScheme| scheme.components.iter().rposition(|component| !component.is_unconstrained());
@@ -172,11 +172,11 @@ fn restrict(
         let components =
             scheme.components.iter().copied().chain(std::iter::repeat(Component::Unconstrained)).take(rank);
         let along_usual = components.enumerate().map(|(dimension, component)| {
-            component.map(|interval| meanings.without_redundant_along(interval, dimension))
+            component.map(|interval| environment.without_redundant_along(interval, dimension))
         });
         Scheme::new(along_usual.collect())
     };
-    let schemes: Vec<_> = meaning.union.schemes().iter().map(to_rank).collect();
+    let schemes = meaning.union.schemes().iter().map(to_rank);
     Ok(Denotation { union: UnionNormalForm::new(rank, schemes).drop_subsumed(), ..meaning })
 }
 
@@ -218,10 +218,10 @@ mod tests {
     }
 
     fn meaning(text: &str, rank: usize) -> Result<Denotation, DenoteError> {
-        let no_meanings = RegionEnvironment { regions: &|_| None, constants: &|_| None, default_dimensions: &[] };
-        let cross = denote(&region("pointed(dim=1) + pointed(dim=2)"), MAX_RANK, &no_meanings).expect("valid");
+        let empty_environment = RegionEnvironment { regions: &|_| None, constants: &|_| None, default_dimensions: &[] };
+        let cross = denote(&region("pointed(dim=1) + pointed(dim=2)"), MAX_RANK, &empty_environment).expect("valid");
         let turned_text = "pointed(along=2, dim=1)*fixed(at=Wall, dim=2)";
-        let turned_region = denote(&region(turned_text), MAX_RANK, &no_meanings).expect("valid");
+        let turned_region = denote(&region(turned_text), MAX_RANK, &empty_environment).expect("valid");
         let regions = |name: &str| match name {
             "cross" => Some(cross.clone()),
             "turned" => Some(turned_region.clone()),

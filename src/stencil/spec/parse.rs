@@ -59,9 +59,9 @@ pub struct ParsedSpecification {
 
 /// Parses a specification, which starts with `stencil`, `access` or `region`.
 pub fn parse(text: &[u8]) -> Result<ParsedSpecification, SyntaxError> {
-    let parser_state = SpecificationParser { length: text.len(), old_spellings: RefCell::new(Vec::new()) };
-    match parser_state.line(text) {
-        Ok((_, line)) => Ok(ParsedSpecification { line, old_spellings: parser_state.old_spellings.into_inner() }),
+    let parser = SpecificationParser { length: text.len(), old_spellings: RefCell::new(Vec::new()) };
+    match parser.line(text) {
+        Ok((_, line)) => Ok(ParsedSpecification { line, old_spellings: parser.old_spellings.into_inner() }),
         Err(nom::Err::Error(failure) | nom::Err::Failure(failure)) => Err(syntax_error(text, failure)),
         Err(nom::Err::Incomplete(_)) => Err(syntax_error(text, failure(&[], "a complete specification"))),
     }
@@ -107,17 +107,15 @@ fn syntax_error(text: &[u8], failure: ParseFailure) -> SyntaxError {
         [first, ..] if !first.is_ascii() => rest.iter().take_while(|byte| !byte.is_ascii()).count(),
         _ => word.max(1),
     };
-    let continued = rest == b"&";
-    let found_text = match length {
+    if rest == b"&" {
+        let expected = "a comment with the same marker and '&' on the next line".to_owned();
+        return SyntaxError { offset, length, expected, found: "none".to_owned() };
+    }
+    let found = match length {
         0 => "the end of the line".to_owned(),
         _ => format!("'{}'", String::from_utf8_lossy(&rest[..length])),
     };
-    let expected = match continued {
-        true => "a comment with the same marker and '&' on the next line".to_owned(),
-        false => failure.expected,
-    };
-    let found_text = if continued { "none".to_owned() } else { found_text };
-    SyntaxError { offset, length, expected, found: found_text }
+    SyntaxError { offset, length, expected: failure.expected, found }
 }
 
 fn blanks(input: Remaining<'_>) -> Parse<'_, ()> {
@@ -203,10 +201,8 @@ impl SpecificationParser {
             input = rest;
         }
         let (input, ()) = end(input, "',', another variable or the end of the line")?;
-        Ok((
-            input,
-            SpecificationLine::Specification(Specification { kind, read_once, approximation, region, variables }),
-        ))
+        let specification = Specification { kind, read_once, approximation, region, variables };
+        Ok((input, SpecificationLine::Specification(specification)))
     }
 
     fn variable<'a>(&self, input: Remaining<'a>) -> Parse<'a, SpelledName> {
@@ -262,11 +258,8 @@ impl SpecificationParser {
             return fail(start, "a region");
         }
         if peek(sign("(")).parse(rest).is_ok() {
-            let words = CONSTANT_FORMS
-                .iter()
-                .filter(|form| form.replacement_keyword.is_none())
-                .map(|form| format!("'{}'", form.keyword));
-            return fail(start, &join_items(words, "or"));
+            let current_forms = CONSTANT_FORMS.iter().filter(|form| form.replacement_keyword.is_none());
+            return fail(start, &join_items(current_forms.map(|form| format!("'{}'", form.keyword)), "or"));
         }
         Ok((rest, Region::Variable(self.name(start, name))))
     }

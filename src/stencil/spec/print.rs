@@ -91,13 +91,13 @@ fn write_operation(
     f: &mut Formatter<'_>,
     operands: &[Region],
     operator: &str,
-    in_brackets: fn(&Region) -> bool,
+    needs_parentheses: fn(&Region) -> bool,
 ) -> Result {
     for (position, operand) in operands.iter().enumerate() {
         if position > 0 {
             f.write_str(operator)?;
         }
-        if in_brackets(operand) {
+        if needs_parentheses(operand) {
             write!(f, "({operand})")?;
         } else {
             operand.fmt(f)?;

@@ -67,12 +67,8 @@ impl RegionConstant {
     /// or no constant denotes the interval. For a fixed index that is a named constant, use `for_named_index` instead.
     pub fn new(interval: Interval, dimension: usize, dimension_offset: usize) -> Option<Self> {
         let has_text = interval.is_printable() && !matches!(interval.fixed_index(), Some(DecodedIndex::Named(_)));
-        (has_text && dimension > 0).then_some(RegionConstant {
-            interval,
-            dimension,
-            index_name: None,
-            dimension_offset,
-        })
+        let is_valid = has_text && dimension > 0;
+        is_valid.then_some(RegionConstant { interval, dimension, index_name: None, dimension_offset })
     }
 
     /// Creates a `fixed` constant whose index is a [`shifted_name`]. Returns `None` if the dimension is invalid.

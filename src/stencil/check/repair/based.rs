@@ -28,10 +28,8 @@ pub(super) fn based_subscript_changes(
         }
         Some(NewSubscript { mistake, edit: CoordinateEdit::Rebase(indices), texts })
     };
-    let based = written_subscripts
-        .iter()
-        .enumerate()
-        .filter_map(|(dimension, subscript)| Some((dimension, subscript.based.as_ref()?)));
+    let subscripts = written_subscripts.iter().enumerate();
+    let based = subscripts.filter_map(|(dimension, subscript)| Some((dimension, subscript.based.as_ref()?)));
     let mut candidates = Vec::new();
     for (dimension, index) in based.clone() {
         let offset = index.offset;
@@ -39,16 +37,10 @@ pub(super) fn based_subscript_changes(
             candidates.extend(change(Mistake::Sign, &[(dimension, index, offset.saturating_neg())]));
             candidates.extend(bases.iter().filter_map(|base| change(Mistake::Variable, &[(dimension, base, offset)])));
         }
-        candidates.extend(
-            shift_amounts().filter_map(|shift| {
-                change(mistake_for_shift(shift), &[(dimension, index, offset.checked_add(shift)?)])
-            }),
-        );
-        for (before, earlier_index) in based.clone().take_while(|&(before, _)| before < dimension) {
-            candidates.extend(change(
-                Mistake::Swap,
-                &[(dimension, index, earlier_index.offset), (before, earlier_index, offset)],
-            ));
+        let shifted = |shift| change(mistake_for_shift(shift), &[(dimension, index, offset.checked_add(shift)?)]);
+        candidates.extend(shift_amounts().filter_map(shifted));
+        for (before, earlier) in based.clone().take_while(|&(before, _)| before < dimension) {
+            candidates.extend(change(Mistake::Swap, &[(dimension, index, earlier.offset), (before, earlier, offset)]));
         }
     }
     candidates

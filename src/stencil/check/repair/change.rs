@@ -131,7 +131,7 @@ pub(super) fn reference_changes(
     let Some(texts) = subscript_texts(input, &pattern.subscripts) else { return Vec::new() };
     let mut changes = Vec::new();
     let variables = checked.variables_at(pattern.statement);
-    let conforming = |axis| corresponding_sections(input, checked, axis, span);
+    let conforming = |axis| aligned_sections(input, checked, axis, span);
     let candidates =
         subscript_changes(input, &pattern.subscripts, &pattern.coordinates, &texts, &variables, &conforming);
     for new in candidates.into_iter().chain(based::based_subscript_changes(checked, &pattern.subscripts, &texts)) {
@@ -149,14 +149,8 @@ pub(super) fn reference_changes(
         };
         let changed = ChangedComputation { left: None, reads: [(array, reads)].into() };
         let subscripts = [texts.clone(), new.texts];
-        changes.push(Change {
-            mistake: new.mistake,
-            site: ChangeSite::Reference(array),
-            span,
-            replacement,
-            subscripts,
-            changed,
-        });
+        let site = ChangeSite::Reference(array);
+        changes.push(Change { mistake: new.mistake, site, span, replacement, subscripts, changed });
     }
     changes
 }
@@ -183,18 +177,16 @@ pub(super) fn left_side_changes(input: CheckInput<'_>, checked: &CheckedStatemen
     let Some(texts) = subscript_texts(input, &pattern.subscripts) else { return Vec::new() };
     let mut changes = Vec::new();
     // A neighbourhood index may be written out; any other stays as it is, since the kind of computation depends on it.
-    let mut written_subscripts = pattern.subscripts.clone();
-    for (subscript, axis) in written_subscripts
-        .iter_mut()
-        .zip(&left.subscripts)
-        .filter(|(subscript, _)| subscript.form != WrittenForm::Several)
-    {
-        subscript.form = if axis.is_some() { WrittenForm::Direct } else { WrittenForm::Computed };
+    let mut written = pattern.subscripts.clone();
+    for (subscript, axis) in written.iter_mut().zip(&left.subscripts) {
+        if subscript.form != WrittenForm::Several {
+            subscript.form = if axis.is_some() { WrittenForm::Direct } else { WrittenForm::Computed };
+        }
     }
     let variables = checked.variables_at(checked.computation.statement);
-    let conforming = |axis| corresponding_sections(input, checked, axis, pattern.span);
-    let candidates = subscript_changes(input, &written_subscripts, &coordinates, &texts, &variables, &conforming);
-    for new in candidates.into_iter().chain(based::based_subscript_changes(checked, &written_subscripts, &texts)) {
+    let conforming = |axis| aligned_sections(input, checked, axis, pattern.span);
+    let candidates = subscript_changes(input, &written, &coordinates, &texts, &variables, &conforming);
+    for new in candidates.into_iter().chain(based::based_subscript_changes(checked, &written, &texts)) {
         if moves_lower_bound(input, left.array.as_ref(), &texts, &new.texts) {
             continue;
         }
@@ -204,38 +196,28 @@ pub(super) fn left_side_changes(input: CheckInput<'_>, checked: &CheckedStatemen
         changed.axes.clear();
         let mut is_possible = true;
         for (subscript, coordinate) in changed.subscripts.iter_mut().zip(&after) {
-            *subscript = match coordinate {
-                Coordinate::Relative(axis, offset) => {
-                    is_possible &= *changed.axes.entry(*axis).or_insert(*offset) == *offset;
-                    Some(*axis)
-                }
-                Coordinate::Absolute(_) => None,
-            };
+            *subscript = coordinate.axis();
+            if let Coordinate::Relative(axis, offset) = *coordinate {
+                is_possible &= *changed.axes.entry(axis).or_insert(offset) == offset;
+            }
         }
         let replacement =
-            notation::reference_with_subscripts(input.scopes.tree, pattern.span, &pattern.subscripts, &new.texts)
-                .filter(|_| is_possible);
-        let Some(replacement) = replacement else { continue };
+            notation::reference_with_subscripts(input.scopes.tree, pattern.span, &pattern.subscripts, &new.texts);
+        let Some(replacement) = replacement.filter(|_| is_possible) else { continue };
         let changed = ChangedComputation { left: Some(changed), ..ChangedComputation::default() };
         let subscripts = [texts.clone(), new.texts];
-        changes.push(Change {
-            mistake: new.mistake,
-            site: ChangeSite::LeftSide,
-            span: pattern.span,
-            replacement,
-            subscripts,
-            changed,
-        });
+        let (site, span) = (ChangeSite::LeftSide, pattern.span);
+        changes.push(Change { mistake: new.mistake, site, span, replacement, subscripts, changed });
     }
     changes
 }
 
 /// Returns the classified subscripts of an assignment's left side, or `None` if a subscript cannot be classified.
 fn coordinates_of(left: &LeftSide) -> Option<Vec<Coordinate>> {
-    let some_range = AbsoluteIndex { encoded: None, ..AbsoluteIndex::constant(0) };
+    let any_index = AbsoluteIndex { encoded: None, ..AbsoluteIndex::constant(0) };
     let coordinate = |axis: &Option<Axis>| match axis {
         Some(axis) => Some(Coordinate::Relative(*axis, *left.axes.get(axis)?)),
-        None => Some(Coordinate::Absolute(some_range.clone())),
+        None => Some(Coordinate::Absolute(any_index.clone())),
     };
     left.problem.is_none().then(|| left.subscripts.iter().map(coordinate).collect::<Option<_>>())?
 }
@@ -246,12 +228,7 @@ fn subscript_texts(input: CheckInput<'_>, subscripts: &[WrittenSubscript]) -> Op
 
 /// Returns the texts of the array sections in an assignment that correspond to the section `axis` of the left side. The
 /// sections in the reference at the span `reference` are omitted.
-fn corresponding_sections(
-    input: CheckInput<'_>,
-    checked: &CheckedStatement<'_>,
-    axis: Axis,
-    reference: Span,
-) -> Vec<String> {
+fn aligned_sections(input: CheckInput<'_>, checked: &CheckedStatement<'_>, axis: Axis, reference: Span) -> Vec<String> {
     // A section in an array constructor is only part of the conforming operand.
     let mut has_constructor = false;
     if let Some((_, value, _)) = assignment_of(&input.scopes.tree.statements[checked.computation.statement].kind) {
@@ -276,7 +253,7 @@ fn corresponding_sections(
 /// returns the array sections that a changed section must conform with.
 fn subscript_changes(
     input: CheckInput<'_>,
-    written_subscripts: &[WrittenSubscript],
+    written: &[WrittenSubscript],
     coordinates: &[Coordinate],
     texts: &[String],
     variables: &[Axis],
@@ -289,7 +266,7 @@ fn subscript_changes(
             texts[dimension] = text;
             candidates.push(NewSubscript { mistake, edit: CoordinateEdit::Set(vec![(dimension, coordinate)]), texts });
         };
-        let WrittenSubscript { span, constant, form, .. } = written_subscripts[dimension];
+        let WrittenSubscript { span, constant, form, .. } = written[dimension];
         let is_direct = form == WrittenForm::Direct;
         match coordinate {
             Coordinate::Relative(axis @ Axis::Section(_), offset) => {
@@ -302,15 +279,10 @@ fn subscript_changes(
                 }
             }
             Coordinate::Relative(axis, offset) if is_direct => {
-                let sign = constant
-                    .checked_neg()
-                    .and_then(|negation| negation.checked_sub(constant))
-                    .filter(|&shift| shift != 0);
-                let changes = sign
-                    .map(|shift| (Mistake::Sign, shift))
-                    .into_iter()
-                    .chain(shift_amounts().map(|shift| (mistake_for_shift(shift), shift)));
-                for (mistake, shift) in changes {
+                let sign_shift = constant.checked_neg().and_then(|negation| negation.checked_sub(constant));
+                let sign = sign_shift.filter(|&shift| shift != 0).map(|shift| (Mistake::Sign, shift));
+                let shifts = shift_amounts().map(|shift| (mistake_for_shift(shift), shift));
+                for (mistake, shift) in sign.into_iter().chain(shifts) {
                     if let (Some(offset), Some(constant)) = (offset.checked_add(shift), constant.checked_add(shift)) {
                         let text = notation::axis_offset_text(input, *axis, Some(span), constant);
                         add(mistake, Coordinate::Relative(*axis, offset), text);
@@ -323,21 +295,16 @@ fn subscript_changes(
             }
             Coordinate::Absolute(AbsoluteIndex { encoded: code, form }) if code.is_some() || is_direct => {
                 if let Some(DecodedIndex::Fixed(value)) = code.map(DecodedIndex::decode)
-                    && written_subscripts[dimension].based.is_none()
+                    && written[dimension].based.is_none()
                 {
                     for value in shift_amounts().filter_map(|shift| value.checked_add(shift)) {
-                        add(
-                            Mistake::FixedIndex,
-                            Coordinate::Absolute(AbsoluteIndex::constant(value)),
-                            value.to_string(),
-                        );
+                        let coordinate = Coordinate::Absolute(AbsoluteIndex::constant(value));
+                        add(Mistake::FixedIndex, coordinate, value.to_string());
                     }
                 }
                 // `k+1`, with the variable of a finished loop, may be meant to be `i+1`.
-                let retained_constant = (is_direct && form.as_constant().is_none()).then_some(constant);
-                for (axis, offset) in
-                    variables.iter().flat_map(|axis| [(axis, 0), (axis, retained_constant.unwrap_or(0))])
-                {
+                let retained = if is_direct && form.as_constant().is_none() { constant } else { 0 };
+                for (axis, offset) in variables.iter().flat_map(|axis| [(axis, 0), (axis, retained)]) {
                     let text = notation::axis_offset_text(input, *axis, None, offset);
                     add(Mistake::Variable, Coordinate::Relative(*axis, offset), text);
                 }
@@ -345,7 +312,7 @@ fn subscript_changes(
             Coordinate::Relative(..) | Coordinate::Absolute(_) => {}
         }
     }
-    candidates.extend(subscript_swaps(input, written_subscripts, coordinates, texts));
+    candidates.extend(subscript_swaps(input, written, coordinates, texts));
     candidates
 }
 
@@ -360,62 +327,38 @@ pub(super) fn mistake_for_shift(shift: i64) -> Mistake {
 /// Generates the candidate repairs that swap two subscripts of a reference, or swap only their constant terms.
 fn subscript_swaps(
     input: CheckInput<'_>,
-    written_subscripts: &[WrittenSubscript],
+    written: &[WrittenSubscript],
     coordinates: &[Coordinate],
     texts: &[String],
 ) -> Vec<NewSubscript> {
+    // Returns the coordinate and the text of the subscript in `dimension`, with the constant term of the one in
+    // `source`.
+    let with_constant_of = |dimension: usize, source: usize| {
+        let (subscript, constant) = (&written[dimension], written[source].constant);
+        let Coordinate::Relative(axis, offset) = coordinates[dimension] else { return None };
+        if subscript.form != WrittenForm::Direct || subscript.constant == constant {
+            return None;
+        }
+        let offset = offset.checked_add(constant.checked_sub(subscript.constant)?)?;
+        let text = notation::axis_offset_text(input, axis, Some(subscript.span), constant);
+        Some(((dimension, Coordinate::Relative(axis, offset)), text))
+    };
     let mut candidates = Vec::new();
-    for first_dimension in 0..coordinates.len() {
-        for second_dimension in 0..first_dimension {
-            let mut swapped = texts.to_vec();
-            swapped.swap(first_dimension, second_dimension);
-            candidates.extend(
-                swap_edit(written_subscripts, texts, second_dimension, first_dimension).map(|edit| NewSubscript {
-                    mistake: Mistake::Swap,
-                    edit,
-                    texts: swapped,
-                }),
-            );
-            let (Coordinate::Relative(first, first_offset), Coordinate::Relative(second, second_offset)) =
-                (&coordinates[first_dimension], &coordinates[second_dimension])
-            else {
-                continue;
-            };
-            let (first_constant, second_constant) =
-                (written_subscripts[first_dimension].constant, written_subscripts[second_dimension].constant);
-            let are_direct = [first_dimension, second_dimension]
-                .iter()
-                .all(|&dimension| written_subscripts[dimension].form == WrittenForm::Direct);
-            let shift = second_constant.checked_sub(first_constant);
-            let new_offsets =
-                shift.and_then(|shift| Some((first_offset.checked_add(shift)?, second_offset.checked_sub(shift)?)));
-            let Some((first_offset, second_offset)) =
-                new_offsets.filter(|_| first_constant != second_constant && are_direct)
-            else {
-                continue;
-            };
-            let mut swapped = texts.to_vec();
-            swapped[first_dimension] = notation::axis_offset_text(
-                input,
-                *first,
-                Some(written_subscripts[first_dimension].span),
-                second_constant,
-            );
-            swapped[second_dimension] = notation::axis_offset_text(
-                input,
-                *second,
-                Some(written_subscripts[second_dimension].span),
-                first_constant,
-            );
-            let new_coordinates = vec![
-                (first_dimension, Coordinate::Relative(*first, first_offset)),
-                (second_dimension, Coordinate::Relative(*second, second_offset)),
-            ];
-            candidates.push(NewSubscript {
-                mistake: Mistake::Swap,
-                edit: CoordinateEdit::Set(new_coordinates),
-                texts: swapped,
-            });
+    for later in 0..coordinates.len() {
+        for earlier in 0..later {
+            if let Some(edit) = swap_edit(written, texts, earlier, later) {
+                let mut texts = texts.to_vec();
+                texts.swap(earlier, later);
+                candidates.push(NewSubscript { mistake: Mistake::Swap, edit, texts });
+            }
+            if let Some((later_coordinate, later_text)) = with_constant_of(later, earlier)
+                && let Some((earlier_coordinate, earlier_text)) = with_constant_of(earlier, later)
+            {
+                let mut texts = texts.to_vec();
+                (texts[later], texts[earlier]) = (later_text, earlier_text);
+                let edit = CoordinateEdit::Set(vec![later_coordinate, earlier_coordinate]);
+                candidates.push(NewSubscript { mistake: Mistake::Swap, edit, texts });
+            }
         }
     }
     candidates
@@ -429,13 +372,11 @@ fn swap_edit(subscripts: &[WrittenSubscript], texts: &[String], first: usize, la
     from.swap(first, last);
     // The n-th section keeps the coordinate of the n-th section.
     let sections = (0..subscripts.len()).filter(|&dimension| is_section(dimension));
-    for (source_dimension, section_dimension) in
-        from.iter_mut().filter(|dimension| is_section(**dimension)).zip(sections)
-    {
-        if texts[*source_dimension] != texts[section_dimension] {
+    for (source, section) in from.iter_mut().filter(|dimension| is_section(**dimension)).zip(sections) {
+        if texts[*source] != texts[section] {
             return None;
         }
-        *source_dimension = section_dimension;
+        *source = section;
     }
     Some(CoordinateEdit::Permute(from))
 }
@@ -469,14 +410,8 @@ pub(super) fn rename_change(
     reads.extend(moved_reads);
     let replacement = renamed_reference(input, span, checked.spelling(from), checked.spelling(to))?;
     let changed = ChangedComputation { left: None, reads: [(from, remaining_reads), (to, reads)].into() };
-    Some(Change {
-        mistake: Mistake::Name,
-        site: ChangeSite::Reference(from),
-        span,
-        replacement,
-        subscripts: Default::default(),
-        changed,
-    })
+    let site = ChangeSite::Reference(from);
+    Some(Change { mistake: Mistake::Name, site, span, replacement, subscripts: Default::default(), changed })
 }
 
 /// Returns the text of the reference at `span` with the array name `from` replaced by `to`. Names with intermediate

@@ -28,19 +28,15 @@ impl ConfirmedReads {
     ) -> Self {
         let mut confirmed = ConfirmedReads::default();
         for checked in conforming {
-            let is_exact = |&group: &usize| {
-                checked.groups[group]
-                    .claims
-                    .iter()
-                    .any(|claim| claim.specification.approximation == Approximation::Exact)
-            };
-            for read in
-                (0..checked.groups.len()).filter(is_exact).flat_map(|group| checked.reads(checked.array_of(group)))
-            {
-                confirmed.references.insert(read.span);
-                confirmed
-                    .subscript_scalars
-                    .extend(subscript_scalars(input, read).map(|name| (checked.computation.unit, name)));
+            for (number, group) in checked.groups.iter().enumerate() {
+                if !group.claims.iter().any(|claim| claim.specification.approximation == Approximation::Exact) {
+                    continue;
+                }
+                for read in checked.reads(checked.array_of(number)) {
+                    confirmed.references.insert(read.span);
+                    let scalars = subscript_scalars(input, read).map(|name| (checked.computation.unit, name));
+                    confirmed.subscript_scalars.extend(scalars);
+                }
             }
         }
         confirmed

@@ -22,13 +22,12 @@ impl<'s> Conventions<'s> {
         let mut conventions = Conventions(HashMap::new());
         for computation in input.computations {
             let left = computation.left.array.as_ref().zip(computation.left.written.as_ref());
+            let left = left.map(|(array, target)| (array, target.span, &target.subscripts));
             let reads =
                 computation.arrays.iter().flatten().flat_map(|access| {
                     access.classified.iter().map(|read| (&access.array, read.span, &read.subscripts))
                 });
-            for (array, span, subscripts) in
-                reads.chain(left.map(|(array, target)| (array, target.span, &target.subscripts)))
-            {
+            for (array, span, subscripts) in reads.chain(left) {
                 for (dimension, subscript) in subscripts.iter().enumerate() {
                     let name = first_name(input.scopes.tree.source.texts.bytes(subscript.span));
                     conventions.0.entry((array, dimension, name)).or_default().insert(span);

@@ -23,15 +23,14 @@ pub(super) fn definition_changes(
     let reads = arrays.iter().flat_map(|&array| checked.reads(array));
     let mut names: BTreeSet<String> = reads.flat_map(|read| subscript_scalars(input, read)).collect();
     names.retain(|name| !is_confirmed(name));
-    names.iter().flat_map(|name| scalar_changes(input, checked, arrays, name)).collect()
+    names.iter().flat_map(|name| scalar_shifts(input, checked, arrays, name)).collect()
 }
 
 /// Returns the lower-case names of the scalars that form a whole subscript of a read and are computed from a loop
 /// variable.
 pub(super) fn subscript_scalars(input: CheckInput<'_>, read: &ClassifiedRead) -> impl Iterator<Item = String> {
-    (0..read.subscripts.len())
-        .filter(|_| !read.is_direct)
-        .filter_map(move |dimension| subscript_scalar(input, read, dimension))
+    let dimensions = (0..read.subscripts.len()).filter(|_| !read.is_direct);
+    dimensions.filter_map(move |dimension| subscript_scalar(input, read, dimension))
 }
 
 /// Returns the lower-case name of a read's subscript in one dimension, if the subscript is just a scalar variable that
@@ -43,12 +42,7 @@ fn subscript_scalar(input: CheckInput<'_>, read: &ClassifiedRead, dimension: usi
     is_name.then(|| text.to_ascii_lowercase())
 }
 
-fn scalar_changes(
-    input: CheckInput<'_>,
-    checked: &CheckedStatement<'_>,
-    arrays: &[ArrayId],
-    name: &str,
-) -> Vec<Change> {
+fn scalar_shifts(input: CheckInput<'_>, checked: &CheckedStatement<'_>, arrays: &[ArrayId], name: &str) -> Vec<Change> {
     let Some(span) = only_definition(input, checked, name) else { return Vec::new() };
     let Some(text) = notation::compact_text(input.scopes.tree, span) else { return Vec::new() };
     let shifted_change = |shift: i64| {
@@ -71,18 +65,10 @@ fn scalar_changes(
             }
         }
         let replacement = shifted_bound(&text, shift);
-        Some(Change {
-            mistake: if split_number(&text).1.checked_mul(-2) == Some(shift) {
-                Mistake::Sign
-            } else {
-                mistake_for_shift(shift)
-            },
-            site: ChangeSite::Definition,
-            span,
-            replacement,
-            subscripts: Default::default(),
-            changed,
-        })
+        let flips_sign = split_number(&text).1.checked_mul(-2) == Some(shift);
+        let mistake = if flips_sign { Mistake::Sign } else { mistake_for_shift(shift) };
+        let site = ChangeSite::Definition;
+        Some(Change { mistake, site, span, replacement, subscripts: Default::default(), changed })
     };
     shift_amounts().filter_map(shifted_change).collect()
 }

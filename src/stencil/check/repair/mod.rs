@@ -20,7 +20,7 @@ mod world;
 
 use std::collections::{BTreeSet, HashMap};
 
-use camfort_diagnostics::{Finding, Location, Note, Suggestion};
+use camfort_diagnostics::{Finding, Location, Suggestion};
 use camfort_source::{Span, limits};
 
 use super::input::CheckInput;
@@ -40,10 +40,13 @@ const MAX_HINTS: usize = 3;
 /// number of reads.
 const MAX_READS: usize = 200;
 
+/// A change that repairs a statement, with its rank.
+type Candidate = (Likelihood, Change);
+
 /// The candidate changes that make one statement satisfy its specifications.
 pub(super) struct Repairs<'j, 's> {
     checked: &'j CheckedStatement<'s>,
-    candidates: Vec<(Likelihood, Change)>,
+    candidates: Vec<Candidate>,
 }
 
 /// For each candidate change, the number of statements that it repairs. The key is the replaced span and the new text.
@@ -51,11 +54,11 @@ pub(super) type RepairCounts = HashMap<(Span, String), usize>;
 
 /// Counts the statements that each change repairs.
 pub(super) fn repair_counts(repairs: &[Repairs<'_, '_>]) -> RepairCounts {
-    let mut cleared = RepairCounts::new();
+    let mut counts = RepairCounts::new();
     for (_, change) in repairs.iter().flat_map(|repairs| &repairs.candidates) {
-        *cleared.entry((change.span, change.replacement.clone())).or_default() += 1;
+        *counts.entry((change.span, change.replacement.clone())).or_default() += 1;
     }
-    cleared
+    counts
 }
 
 impl<'j, 's> Repairs<'j, 's> {
@@ -66,19 +69,17 @@ impl<'j, 's> Repairs<'j, 's> {
         conventions: &Conventions<'s>,
         confirmed: &ConfirmedReads,
     ) -> Self {
-        let mut candidates: Vec<(Likelihood, Change)> = Vec::new();
-        let possible = if limits::exceeds!(checked.all_reads().count(), MAX_READS) {
-            Vec::new()
-        } else {
-            candidate_changes(input, checked, confirmed)
-        };
-        for change in possible {
-            let is_new = |(_, candidate): &(Likelihood, Change)| {
+        let mut candidates: Vec<Candidate> = Vec::new();
+        if limits::exceeds!(checked.all_reads().count(), MAX_READS) {
+            return Repairs { checked, candidates };
+        }
+        for change in candidate_changes(input, checked, confirmed) {
+            let is_new = |(_, candidate): &Candidate| {
                 (candidate.span, &candidate.replacement) != (change.span, &change.replacement)
             };
             if conforms(input, checked, &change.changed) && candidates.iter().all(is_new) {
-                let (deviation, disorder) =
-                    (conventions.deviation(checked, &change), order::disorder(checked, &change));
+                let deviation = conventions.deviation(checked, &change);
+                let disorder = order::disorder(checked, &change);
                 candidates.push((Likelihood { deviation, mistake: change.mistake, disorder }, change));
             }
         }
@@ -92,8 +93,8 @@ impl<'j, 's> Repairs<'j, 's> {
     /// Returns the most likely changes: first by the number of statements that they repair, then by the kind of
     /// mistake. The change with the shortest subscripts comes first, because `b(i+1) = a(i)` more likely means `b(i) =
     /// a(i)` than `b(i+1) = a(i+1)`.
-    pub(super) fn likeliest(&self, cleared: &RepairCounts) -> Vec<&Change> {
-        let count = |change: &Change| cleared.get(&(change.span, change.replacement.clone())).copied().unwrap_or(0);
+    pub(super) fn likeliest(&self, counts: &RepairCounts) -> Vec<&Change> {
+        let count = |change: &Change| counts.get(&(change.span, change.replacement.clone())).copied().unwrap_or(0);
         let max_count = self.candidates.iter().map(|(_, change)| count(change)).max();
         let top_candidates = self.candidates.iter().filter(|(_, change)| Some(count(change)) == max_count);
         let mut candidates = most_likely(top_candidates.clone());
@@ -116,8 +117,8 @@ impl<'j, 's> Repairs<'j, 's> {
     ///
     /// A shift of the left side does not count as an alternative, because it is possible wherever all reads are off by
     /// the same amount.
-    pub(super) fn is_only_repair(&self, change: &Change, cleared: &RepairCounts) -> bool {
-        let count = |change: &Change| cleared.get(&(change.span, change.replacement.clone()));
+    pub(super) fn is_only_repair(&self, change: &Change, counts: &RepairCounts) -> bool {
+        let count = |change: &Change| counts.get(&(change.span, change.replacement.clone()));
         let is_rival = |candidate: &Change| {
             !std::ptr::eq(candidate, change)
                 && candidate.site != ChangeSite::LeftSide
@@ -138,9 +139,7 @@ fn repeats_one_of_several(change: &Change) -> bool {
 }
 
 /// Returns the changes that tie for the highest likelihood.
-fn most_likely<'c>(
-    candidates: impl Iterator<Item = &'c (Likelihood, Change)> + Clone,
-) -> Vec<&'c (Likelihood, Change)> {
+fn most_likely<'c>(candidates: impl Iterator<Item = &'c Candidate> + Clone) -> Vec<&'c Candidate> {
     let Some(best) = candidates.clone().map(|(likelihood, _)| *likelihood).min() else { return Vec::new() };
     // One pair of reads in a different order is not enough evidence.
     let is_as_likely = |likelihood: &Likelihood| {
@@ -155,9 +154,8 @@ pub(super) fn attach_hints(input: CheckInput<'_>, hints: &[&Change], finding: &m
     let mut alternatives: Vec<String> = Vec::new();
     for change in hints {
         let location = Location::from_span(&input.scopes.tree.source.texts, change.span);
-        let is_on_same_line =
-            location.start.line == finding.location.start.line && location.path == finding.location.path;
-        let line_clause = if is_on_same_line { String::new() } else { format!(" in line {}", location.start.line) };
+        let is_same_line = location.start.line == finding.location.start.line && location.path == finding.location.path;
+        let line_clause = if is_same_line { String::new() } else { format!(" in line {}", location.start.line) };
         let Some(current_text) = notation::compact_text(input.scopes.tree, change.span) else { continue };
         let alternative = format!("'{current_text}'{line_clause} is changed to '{}'", change.replacement);
         // Either of two identical references may be the wrong one.
@@ -167,9 +165,7 @@ pub(super) fn attach_hints(input: CheckInput<'_>, hints: &[&Change], finding: &m
         finding.suggestions.push(Suggestion { location, replacement: change.replacement.clone() });
     }
     if !alternatives.is_empty() {
-        finding
-            .notes
-            .push(Note::Remark(format!("The code matches the specification if {}", alternatives.join(", or "))));
+        finding.add_remark(format!("The code matches the specification if {}", alternatives.join(", or ")));
     }
 }
 
@@ -188,7 +184,7 @@ fn candidate_changes(input: CheckInput<'_>, checked: &CheckedStatement<'_>, conf
     let spans = |array: ArrayId| checked.reads(array).iter().map(|read| read.span).collect::<BTreeSet<Span>>();
     let mut candidates = Vec::new();
     if let [array] = failing.as_slice() {
-        for span in world::suspect_references(input, checked, *array) {
+        for span in world::suspect_spans(input, checked, *array) {
             candidates.extend(change::reference_changes(input, checked, *array, span));
         }
     }
@@ -198,9 +194,8 @@ fn candidate_changes(input: CheckInput<'_>, checked: &CheckedStatement<'_>, conf
     for &from in &arrays {
         for &to in arrays.iter().filter(|to| **to != from) {
             if failing.iter().all(|array| [from, to].contains(array)) {
-                candidates.extend(
-                    spans(from).into_iter().filter_map(|span| change::rename_change(input, checked, from, to, span)),
-                );
+                let rename = |span| change::rename_change(input, checked, from, to, span);
+                candidates.extend(spans(from).into_iter().filter_map(rename));
             }
         }
     }

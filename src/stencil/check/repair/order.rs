@@ -51,11 +51,8 @@ fn count_unusual_axes(checked: &CheckedStatement<'_>, array: ArrayId, span: Span
     let Some(changed) = after.iter().find(|read| read.span == span) else { return 0 };
     let changed_axes = axes_of(changed);
     let count_differences = |other_axes: &[Option<Axis>]| {
-        changed_axes
-            .iter()
-            .zip(other_axes)
-            .filter(|(left, right)| left.is_some() && right.is_some() && left != right)
-            .count()
+        let pairs = changed_axes.iter().zip(other_axes);
+        pairs.filter(|(left, right)| left.is_some() && right.is_some() && left != right).count()
     };
     let other_reads = other_arrays(checked, array).flat_map(|other_array| checked.reads(other_array));
     let compared_reads = other_reads.chain(after.iter().filter(|read| read.span != span));

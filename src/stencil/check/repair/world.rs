@@ -8,8 +8,8 @@ use camfort_source::{Span, limits};
 use camfort_syntax::StatementId;
 
 use crate::attach::AttachedSpecification;
-use crate::check::claim;
-use crate::check::conformance::{ArrayReads, specification_violation};
+use crate::check::claim::{self, ComputationArray};
+use crate::check::conformance::specification_violation;
 use crate::check::input::CheckInput;
 use crate::check::interpret::interpretations;
 use crate::check::sets::{self, ComparedSets};
@@ -27,7 +27,7 @@ const MAX_SUSPECTS: usize = 32;
 pub(crate) enum ArrayId {
     /// An array that is read, by its index in the computation.
     Read(usize),
-    /// An array that is specified but not read. The value is the array's index in `JudgedStatement::groups`.
+    /// An array that is specified but not read. The value is the array's index in `CheckedStatement::groups`.
     Missing(usize),
 }
 
@@ -84,11 +84,7 @@ impl<'s> CheckedStatement<'s> {
     /// Returns the key that identifies an array, or `None` if the computation does not read the array.
     pub(crate) fn key(&self, array: ArrayId) -> Option<&'s ArrayKey> {
         let ArrayId::Read(index) = array else { return None };
-        Some(
-            self.computation.arrays[index]
-                .as_ref()
-                .map_or_else(|undescribed| &undescribed.array, |access| &access.array),
-        )
+        Some(ComputationArray { access: self.computation.arrays[index].as_ref() }.key())
     }
 
     /// Returns the loop variables that a repaired subscript in `statement` may use. They are the variables of the loops
@@ -101,10 +97,8 @@ impl<'s> CheckedStatement<'s> {
         let coordinates =
             self.all_reads().filter(|read| read.statement == statement).flat_map(|read| &read.coordinates);
         let enclosing_loops = self.computation.loops.iter().filter(|(_, statements)| statements.contains(&statement));
-        let axes: BTreeSet<Axis> = coordinates
-            .filter_map(Coordinate::axis)
-            .chain(enclosing_loops.map(|&(symbol, _)| Axis::Variable(symbol)))
-            .collect();
+        let loop_axes = enclosing_loops.map(|&(symbol, _)| Axis::Variable(symbol));
+        let axes: BTreeSet<Axis> = coordinates.filter_map(Coordinate::axis).chain(loop_axes).collect();
         axes.into_iter().filter(|axis| matches!(axis, Axis::Variable(_))).collect()
     }
 
@@ -112,10 +106,7 @@ impl<'s> CheckedStatement<'s> {
     pub(crate) fn spelling(&self, array: ArrayId) -> &str {
         match array {
             ArrayId::Missing(group) => self.groups[group].name,
-            ArrayId::Read(index) => match &self.computation.arrays[index] {
-                Ok(access) => &access.spelling,
-                Err(undescribed) => &undescribed.spelling,
-            },
+            ArrayId::Read(index) => ComputationArray { access: self.computation.arrays[index].as_ref() }.spelling(),
         }
     }
 
@@ -152,19 +143,14 @@ pub(super) fn conforms(input: CheckInput<'_>, checked: &CheckedStatement<'_>, ch
 }
 
 fn has_any_index(read: &ClassifiedRead) -> bool {
-    read.coordinates
-        .iter()
-        .any(|coordinate| matches!(coordinate, Coordinate::Absolute(AbsoluteIndex { encoded: None, .. })))
+    let mut coordinates = read.coordinates.iter();
+    coordinates.any(|coordinate| matches!(coordinate, Coordinate::Absolute(AbsoluteIndex { encoded: None, .. })))
 }
 
 /// Returns the spans of the references to an array at which a single repair is worth trying. The candidates are a read
 /// that the specification disallows, or two identical reads that must differ, or all reads if the only fault is a
 /// missing read. The set is empty if one change cannot be enough.
-pub(super) fn suspect_references(
-    input: CheckInput<'_>,
-    checked: &CheckedStatement<'_>,
-    array: ArrayId,
-) -> BTreeSet<Span> {
+pub(super) fn suspect_spans(input: CheckInput<'_>, checked: &CheckedStatement<'_>, array: ArrayId) -> BTreeSet<Span> {
     let reads = checked.reads(array);
     if checked.is_partly_described(array) {
         return reads.iter().filter(|read| has_any_index(read)).map(|read| read.span).collect();
@@ -179,19 +165,18 @@ pub(super) fn suspect_references(
     if !have_same_axes && !limits::exceeds!(reads.len(), MAX_SUSPECTS) {
         return suspects;
     }
-    let mut must_be_among = |spans: &BTreeSet<Span>| suspects.retain(|span| spans.contains(span));
+    let mut narrow_to = |spans: &BTreeSet<Span>| suspects.retain(|span| spans.contains(span));
     for attached in claims {
         let specification = &attached.specification;
         if specification.approximation != Approximation::AtLeast
-            && let Ok(meaning) =
+            && let Ok(denotation) =
                 claim::evaluate_region(input, attached, relation.default_dimensions.len(), &relation.default_dimensions)
         {
-            let outside_indices = ComparedSets::new(&relation.reads, &meaning.union).reads_outside();
-            let offending_spans: BTreeSet<Span> =
-                outside_indices.into_iter().map(|index| relation.reads[index].span).collect();
-            match offending_spans.len() {
+            let outside = ComparedSets::new(&relation.reads, &denotation.union).reads_outside();
+            let offending: BTreeSet<Span> = outside.into_iter().map(|index| relation.reads[index].span).collect();
+            match offending.len() {
                 0 => {}
-                1 => must_be_among(&offending_spans),
+                1 => narrow_to(&offending),
                 _ => return BTreeSet::new(),
             }
         }
@@ -200,7 +185,7 @@ pub(super) fn suspect_references(
                 if spans.len() > 2 {
                     return BTreeSet::new();
                 }
-                must_be_among(&spans);
+                narrow_to(&spans);
             }
         }
     }
@@ -231,11 +216,9 @@ fn specifications_hold(
     let Some(relation) = relative_reads(input, left, claims, reads) else { return false };
     let rank = relation.default_dimensions.len();
     claims.iter().all(|attached| {
-        let meaning = claim::evaluate_region(input, attached, rank, &relation.default_dimensions);
-        meaning.is_ok_and(|meaning| {
-            let array_reads = ArrayReads::from(&relation);
-            specification_violation(array_reads, &attached.specification, &meaning.union, &mut Native::default())
-                .is_none()
+        claim::evaluate_region(input, attached, rank, &relation.default_dimensions).is_ok_and(|denotation| {
+            let solver = &mut Native::default();
+            specification_violation((&relation).into(), &attached.specification, &denotation.union, solver).is_none()
         })
     })
 }

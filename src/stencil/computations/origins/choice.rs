@@ -126,9 +126,8 @@ fn shifted_dimensions(tree: &Tree) -> FxHashSet<(Name, usize)> {
         walk_references(&tree.names, &statement.kind, &mut |reference, _| {
             let Some(last) = reference.parts.last() else { return };
             let items = reference.parts.iter().filter_map(|part| part.lists.first()).flat_map(|list| &list.items);
-            dimensions.extend(
-                items.zip(0..).filter(|(item, _)| has_offset(item)).map(|(_, dimension)| (last.name.name, dimension)),
-            );
+            let shifted = items.enumerate().filter(|(_, item)| has_offset(item));
+            dimensions.extend(shifted.map(|(dimension, _)| (last.name.name, dimension)));
         });
     }
     dimensions
@@ -227,10 +226,8 @@ impl<'u, 't> Origins<'u, 't> {
             bases.filter(|index| index.kind == BaseKind::List).flat_map(|index| index.form.atoms()).collect();
         let effects = &self.unit.values.flow.effects;
         let sets_origin = |contribution: &&Contribution| {
-            let mut defined = effects
-                .definitions_at(contribution.position)
-                .iter()
-                .map(|definition| effects.variables.symbol(definition.variable));
+            let definitions = effects.definitions_at(contribution.position).iter();
+            let mut defined = definitions.map(|definition| effects.variables.symbol(definition.variable));
             contribution.read.ordinal == 0 && defined.any(|symbol| origins.contains(&&IndexAtom::Variable(symbol)))
         };
         let is_list = |&array_index: &usize| {

@@ -63,21 +63,16 @@ impl<'u, 't> Bases<'u, 't> {
 
     /// Returns the base of each subscript of a reference, if the base still has the same value at the root.
     pub(super) fn subscript_bases(&self, root: FlowPosition, reference: &Contribution) -> Vec<Option<BasedIndex>> {
-        reference.read.subscripts.iter().map(|subscript| self.subscript_base(root, reference, subscript)).collect()
+        reference.read.subscripts.iter().map(|subscript| self.base(root, reference, subscript)).collect()
     }
 
-    fn subscript_base(
-        &self,
-        root: FlowPosition,
-        reference: &Contribution,
-        subscript: &Subscript,
-    ) -> Option<BasedIndex> {
+    fn base(&self, root: FlowPosition, reference: &Contribution, subscript: &Subscript) -> Option<BasedIndex> {
         let (values, position) = (&self.unit.values, reference.position);
         let SubscriptKind::Index(indices) = &subscript.kind else { return None };
-        let is_counted = |index: &Index| {
+        let has_counter = |index: &Index| {
             index.is_linear() && index.variables().any(|symbol| values.is_loop_counter(position, symbol))
         };
-        if indices.iter().all(is_counted) || indices.iter().any(|index| index.inside.runs_over) {
+        if indices.iter().all(has_counter) || indices.iter().any(|index| index.inside.runs_over) {
             return None;
         }
         // A name in an inlined function belongs to another scope.

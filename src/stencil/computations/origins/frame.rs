@@ -46,11 +46,7 @@ impl Interpretations {
         if !chosen.iter().enumerate().any(is_applicable) {
             return self.plain.clone();
         }
-        let (array, spelling) = match &self.plain {
-            Ok(ArrayAccess { array, spelling, .. }) | Err(UndescribedArray { array, spelling, .. }) => {
-                (array, spelling)
-            }
-        };
+        let (Ok(ArrayAccess { array, spelling, .. }) | Err(UndescribedArray { array, spelling, .. })) = &self.plain;
         let (array, spelling, classified) = (array.clone(), spelling.clone(), self.reads.clone());
         match relate_to_origins(left, &classified, chosen) {
             Ok(relation) => Ok(ArrayAccess::new(array, spelling, relation, classified)),

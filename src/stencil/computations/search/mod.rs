@@ -14,7 +14,7 @@
 //! different: an edge back to an ancestor at the same distance is as complete as that ancestor will be.
 //!
 //! A scalar result of a CALL is a node like an assignment ([`FlowNode`]), with the reads that the callee makes for it.
-//! If the callee is unknown, all its possible reads and all reads that flow into it are *handed over*: they are
+//! If the callee is unknown, all its possible reads and all reads that flow into it are
 //! recorded as undescribable.
 //!
 //! Most statements have no history, because their values flow within one iteration and without cycles. Such a statement
@@ -49,7 +49,7 @@ use distances::{DistanceId, Distances};
 use levels::{Pruning, insert};
 use node::{FlowNode, FlowNodeId, Nodes};
 use reaching::{FlowEdge, Inflow, reaching_definitions};
-use state::{DISTANCES, PathStep, SearchState};
+use state::{DISTANCES, SearchState};
 
 /// The maximum number of statements that the search visits in one program unit. Once it is reached, the search for a
 /// root is abandoned.
@@ -146,30 +146,29 @@ impl<'a, 't> FlowSearch<'a, 't> {
         self.reaching.push(None);
         self.is_plain_cache.push(None);
         self.state.add_node();
-        let (root, _) = self.search(node, None);
-        root
+        self.search(node, None).0
     }
 
     /// Sorts assignments, given in source order, so that each assignment precedes the assignments whose values it uses.
     /// Within a cycle, the assignment that is last in the source comes first.
     pub(super) fn consumers_first(&mut self, assignments: &[FlowPosition]) -> Vec<FlowPosition> {
         // The searches will repeat this work and be charged for it.
-        let found_before = self.computed_count;
+        let computed_before = self.computed_count;
         let mut graph: DiGraph<FlowNodeId, ()> = DiGraph::new();
         let nodes = assignments.iter().map(|&position| self.nodes.statement(position));
         let mut in_graph: FxHashMap<FlowNodeId, NodeIndex> = nodes.map(|node| (node, graph.add_node(node))).collect();
         // The list grows as the nodes between these statements are found.
         let mut consumer = NodeIndex::new(0);
         while let Some(&node) = graph.node_weight(consumer) {
-            for hop in &self.followed_definitions(node).unwrap_or_default().edges {
-                if !self.is_unknown_call(hop.node) {
-                    let producer = *in_graph.entry(hop.node).or_insert_with(|| graph.add_node(hop.node));
+            for edge in &self.followed_definitions(node).unwrap_or_default().edges {
+                if !self.is_unknown_call(edge.node) {
+                    let producer = *in_graph.entry(edge.node).or_insert_with(|| graph.add_node(edge.node));
                     graph.add_edge(producer, consumer, ());
                 }
             }
             consumer = NodeIndex::new(consumer.index() + 1);
         }
-        self.computed_count = found_before;
+        self.computed_count = computed_before;
         let mut ordered = Vec::with_capacity(assignments.len());
         for mut cycle in kosaraju_scc(&graph) {
             cycle.sort_unstable();
@@ -181,23 +180,22 @@ impl<'a, 't> FlowSearch<'a, 't> {
     fn search(&mut self, node: FlowNodeId, variable: Option<VariableId>) -> (Root, Vec<FlowPosition>) {
         let mut root = Root::new(self.nodes.get(node).position());
         root.written = self.statement_reads(node).written.clone();
-        let mut visited_nodes = Vec::new();
+        let mut visited = Vec::new();
         self.state.record_visit(node, 0);
         self.enter(&mut root, node, variable, 0);
         while let Some(step) = self.state.path.last_mut() {
-            match step.pending.checked_sub(1) {
-                Some(next) => {
-                    step.pending = next;
-                    let (hop, distance) = (step.reaching.edges[next], step.distance);
-                    let Some(distance) = self.follow(&mut root, hop, distance) else { continue };
-                    if self.is_plain(hop.node) {
-                        self.gather_plain(&mut root, &mut visited_nodes, hop.node, distance);
-                    } else {
-                        visited_nodes.push(hop.node);
-                        self.enter(&mut root, hop.node, Some(hop.variable), distance);
-                    }
-                }
-                None => self.state.leave(),
+            let Some(next) = step.pending.checked_sub(1) else {
+                self.state.leave();
+                continue;
+            };
+            step.pending = next;
+            let (edge, distance) = (step.reaching.edges[next], step.distance);
+            let Some(distance) = self.follow(&mut root, edge, distance) else { continue };
+            if self.is_plain(edge.node) {
+                self.gather_plain(&mut root, &mut visited, edge.node, distance);
+            } else {
+                visited.push(edge.node);
+                self.enter(&mut root, edge.node, Some(edge.variable), distance);
             }
         }
         self.mark_passed_to_unknown(&mut root);
@@ -212,41 +210,42 @@ impl<'a, 't> FlowSearch<'a, 't> {
         root.unparsed.dedup();
         root.entry_variables.sort_unstable();
         root.entry_variables.dedup();
-        visited_nodes.sort_unstable();
-        visited_nodes.dedup();
+        visited.sort_unstable();
+        visited.dedup();
         self.state.clear_visits();
         root.contributing_assignments =
-            visited_nodes.iter().filter_map(|&node| self.nodes.position_of_statement(node)).count();
-        let absorbed_nodes = self.absorbed_nodes(&root, visited_nodes);
+            visited.iter().filter_map(|&node| self.nodes.position_of_statement(node)).count();
+        let absorbed_nodes = self.absorbed_nodes(&root, visited);
         (root, absorbed_nodes.into_iter().filter_map(|node| self.nodes.position_of_statement(node)).collect())
     }
 
-    /// Returns the nodes in `visited_nodes` that the root absorbs, in their original order. A node is absorbed if its reads,
-    /// and all reads that flow to it, belong to the root.
-    fn absorbed_nodes(&mut self, root: &Root, mut visited_nodes: Vec<FlowNodeId>) -> Vec<FlowNodeId> {
+    /// Returns the nodes in `visited` that the root absorbs, in their original order. A node is absorbed if its
+    /// reads, and all reads that flow to it, belong to the root.
+    fn absorbed_nodes(&mut self, root: &Root, mut visited: Vec<FlowNodeId>) -> Vec<FlowNodeId> {
         // Values that flow into an unknown call are not part of the root.
-        visited_nodes
-            .retain(|&node| self.statement_reads[node].as_ref().is_none_or(|accesses| accesses.unknown_call.is_none()));
+        visited.retain(|&node| {
+            self.statement_reads[node].as_ref().is_none_or(|own_reads| own_reads.unknown_call.is_none())
+        });
         let is_absorbed = |&node: &FlowNodeId| {
             let position = self.nodes.get(node).position();
-            let reads = self.statement_reads[node].iter().flat_map(|accesses| &accesses.reads);
+            let reads = self.statement_reads[node].iter().flat_map(|own_reads| &own_reads.reads);
             reads.into_iter().all(|read| belongs_to_root(self.unit, root.position, position, read))
         };
-        let mut pending: Vec<FlowNodeId> = visited_nodes.iter().copied().filter(|node| !is_absorbed(node)).collect();
+        let mut pending: Vec<FlowNodeId> = visited.iter().copied().filter(|node| !is_absorbed(node)).collect();
         if pending.is_empty() {
-            return visited_nodes;
+            return visited;
         }
         let mut reached_by: FxHashMap<FlowNodeId, Vec<FlowNodeId>> = FxHashMap::default();
-        for &node in &visited_nodes {
+        for &node in &visited {
             let reaching = self.reaching_definitions(node).unwrap_or_default();
-            reaching.edges.iter().for_each(|hop| reached_by.entry(hop.node).or_default().push(node));
+            reaching.edges.iter().for_each(|edge| reached_by.entry(edge.node).or_default().push(node));
         }
         let mut excluded_nodes: BTreeSet<FlowNodeId> = pending.iter().copied().collect();
         while let Some(node) = pending.pop() {
             let users = reached_by.get(&node).into_iter().flatten().copied();
             pending.extend(users.filter(|&user| excluded_nodes.insert(user)));
         }
-        visited_nodes.into_iter().filter(|node| !excluded_nodes.contains(node)).collect()
+        visited.into_iter().filter(|node| !excluded_nodes.contains(node)).collect()
     }
 
     /// Returns the scalar that an assignment defines.
@@ -260,18 +259,18 @@ impl<'a, 't> FlowSearch<'a, 't> {
 
     /// Returns the iteration distance from the root to the assignment that a data-flow edge leads to, or `None` if that
     /// assignment need not be searched.
-    fn follow(&mut self, root: &mut Root, hop: FlowEdge, distance: DistanceId) -> Option<DistanceId> {
+    fn follow(&mut self, root: &mut Root, edge: FlowEdge, distance: DistanceId) -> Option<DistanceId> {
         self.examined_count += 1;
-        let distance = self.distances.sum(distance, hop.distance);
-        if self.state.can_skip(hop.node, distance) {
+        let distance = self.distances.sum(distance, edge.distance);
+        if self.state.can_skip(edge.node, distance) {
             return None;
         }
-        if let Some(level) = self.state.pruning_level(hop) {
+        if let Some(level) = self.state.pruning_level(edge) {
             self.state.record_pruning(|pruning| insert(&mut pruning.earlier_values, level));
             return None;
         }
-        self.state.record_visit(hop.node, distance);
-        self.is_within_limits(root, hop.node).then_some(distance)
+        self.state.record_visit(edge.node, distance);
+        self.is_within_limits(root, edge.node).then_some(distance)
     }
 
     /// Counts a visit to a statement, and returns whether the search is still within its limits.
@@ -296,24 +295,22 @@ impl<'a, 't> FlowSearch<'a, 't> {
         let Some(reaching) = self.followed_definitions(node) else { return false };
         let mut path = vec![(node, reaching, 0)];
         while let Some((node, reaching, next)) = path.last_mut() {
-            match reaching.edges.get(*next) {
+            let Some(&edge) = reaching.edges.get(*next) else {
+                self.is_plain_cache[*node] = Some(true);
+                path.pop();
+                continue;
+            };
+            match self.is_plain_cache[edge.node] {
+                _ if edge.is_earlier => drop(path.pop()),
+                Some(true) => *next += 1,
+                Some(false) => drop(path.pop()),
                 None => {
-                    self.is_plain_cache[*node] = Some(true);
-                    path.pop();
-                }
-                Some(hop) => match self.is_plain_cache[hop.node] {
-                    _ if hop.is_earlier => drop(path.pop()),
-                    Some(true) => *next += 1,
-                    Some(false) => drop(path.pop()),
-                    None => {
-                        let below = hop.node;
-                        self.is_plain_cache[below] = Some(false);
-                        match self.followed_definitions(below) {
-                            Some(reaching) => path.push((below, reaching, 0)),
-                            None => drop(path.pop()),
-                        }
+                    self.is_plain_cache[edge.node] = Some(false);
+                    match self.followed_definitions(edge.node) {
+                        Some(reaching) => path.push((edge.node, reaching, 0)),
+                        None => drop(path.pop()),
                     }
-                },
+                }
             }
         }
         self.is_plain_cache[node] == Some(true)
@@ -321,28 +318,22 @@ impl<'a, 't> FlowSearch<'a, 't> {
 
     /// Records the reads of an assignment that satisfies `is_plain`, at the given iteration distance, and all reads
     /// that flow to it.
-    fn gather_plain(
-        &mut self,
-        root: &mut Root,
-        visited_nodes: &mut Vec<FlowNodeId>,
-        node: FlowNodeId,
-        distance: DistanceId,
-    ) {
+    fn gather_plain(&mut self, root: &mut Root, visited: &mut Vec<FlowNodeId>, node: FlowNodeId, distance: DistanceId) {
         self.state.record_searched(node, distance, Some(Pruning::default()));
         // The nodes from `next` on have not been recorded yet.
-        let mut next = visited_nodes.len();
-        visited_nodes.push(node);
-        while let Some(&node) = visited_nodes.get(next) {
+        let mut next = visited.len();
+        visited.push(node);
+        while let Some(&node) = visited.get(next) {
             next += 1;
             let reaching = self.record_reads(root, node, distance);
             self.examined_count += reaching.edges.len();
-            for hop in &reaching.edges {
-                let node_visits = self.state.record_visit(hop.node, distance);
+            for edge in &reaching.edges {
+                let node_visits = self.state.record_visit(edge.node, distance);
                 let is_searched =
                     node_visits.iter().any(|visit| visit.distance == distance && visit.searched.is_some());
-                if !is_searched && self.is_within_limits(root, hop.node) {
-                    self.state.record_searched(hop.node, distance, Some(Pruning::default()));
-                    visited_nodes.push(hop.node);
+                if !is_searched && self.is_within_limits(root, edge.node) {
+                    self.state.record_searched(edge.node, distance, Some(Pruning::default()));
+                    visited.push(edge.node);
                 }
             }
         }
@@ -351,24 +342,13 @@ impl<'a, 't> FlowSearch<'a, 't> {
     /// Pushes an assignment on the search path, records its reads, and finds the definitions that reach it.
     fn enter(&mut self, root: &mut Root, node: FlowNodeId, variable: Option<VariableId>, distance: DistanceId) {
         let reaching = self.record_reads(root, node, distance);
-        let pending = reaching.edges.len();
-        let (defined_before, pruning, waiting) = (None, Pruning::default(), Vec::new());
-        self.state.enter(PathStep {
-            node,
-            variable,
-            distance,
-            previous_definition_level: defined_before,
-            reaching,
-            pending,
-            pruning,
-            waiting,
-        });
+        self.state.enter(node, variable, distance, reaching);
     }
 
     /// Adds the certain and possible array reads of a node to `root`, and returns the definitions that reach the node.
     fn record_reads(&mut self, root: &mut Root, node: FlowNodeId, distance: DistanceId) -> Rc<Inflow> {
-        let accesses = self.statement_reads(node);
-        if accesses.unknown_call.is_some() {
+        let own_reads = self.statement_reads(node);
+        if own_reads.unknown_call.is_some() {
             self.state.unknown_calls.push(node);
             return Rc::default();
         }
@@ -382,7 +362,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         };
         let root_position = root.position;
         let relevant_reads =
-            accesses.reads.iter().filter(|read| belongs_to_root(self.unit, root_position, position, read));
+            own_reads.reads.iter().filter(|read| belongs_to_root(self.unit, root_position, position, read));
         root.contributions.extend(relevant_reads.map(contribution));
         let reaching = self.reaching_definitions(node).unwrap_or_else(|| {
             root.is_incomplete = true;
@@ -395,19 +375,16 @@ impl<'a, 't> FlowSearch<'a, 't> {
 
     /// Returns the array reads in the statement of a node.
     fn statement_reads(&mut self, node: FlowNodeId) -> Rc<StatementReads> {
-        if let Some(cached_accesses) = &self.statement_reads[node] {
-            return Rc::clone(cached_accesses);
+        if let Some(cached) = &self.statement_reads[node] {
+            return Rc::clone(cached);
         }
         let unit = self.unit;
-        let accesses = match self.nodes.get(node) {
+        let own_reads = match self.nodes.get(node) {
             FlowNode::Statement(position) => match unit.values.assignment(position) {
                 Some((target, value)) => {
                     let (writes, reads) = assignment_references(unit, position, target, value);
-                    StatementReads {
-                        written: into_shared(writes),
-                        reads: into_shared(reads),
-                        ..StatementReads::default()
-                    }
+                    let (written, reads) = (into_shared(writes), into_shared(reads));
+                    StatementReads { written, reads, ..StatementReads::default() }
                 }
                 None => StatementReads::default(),
             },
@@ -416,15 +393,12 @@ impl<'a, 't> FlowSearch<'a, 't> {
                 let Some(call_reads) = call.as_ref().and_then(|call| call.reads_flowing_into(variable)) else {
                     return self.unknown_call_reads(node, position, call.as_ref());
                 };
-                StatementReads {
-                    reads: into_shared(call_reads.reads),
-                    input_scalars: Some(call_reads.input_scalars),
-                    ..StatementReads::default()
-                }
+                let (reads, input_scalars) = (into_shared(call_reads.reads), Some(call_reads.input_scalars));
+                StatementReads { reads, input_scalars, ..StatementReads::default() }
             }
             FlowNode::ReturnedValue(..) => StatementReads::default(),
         };
-        Rc::clone(self.statement_reads[node].insert(Rc::new(accesses)))
+        Rc::clone(self.statement_reads[node].insert(Rc::new(own_reads)))
     }
 
     /// Returns the array reads that a call may make, for a call whose exact reads are unknown.
@@ -434,11 +408,11 @@ impl<'a, 't> FlowSearch<'a, 't> {
         position: FlowPosition,
         call: Option<&SubroutineCall<'_, '_>>,
     ) -> Rc<StatementReads> {
-        let accesses = self.unknown_calls.entry(position).or_insert_with(|| {
+        let own_reads = self.unknown_calls.entry(position).or_insert_with(|| {
             let reads = into_shared(passed_reads(self.unit, position, call));
             Rc::new(StatementReads { reads, unknown_call: Some(node), ..StatementReads::default() })
         });
-        Rc::clone(self.statement_reads[node].insert(Rc::clone(accesses)))
+        Rc::clone(self.statement_reads[node].insert(Rc::clone(own_reads)))
     }
 
     /// Returns the definitions that the search follows from a node, or `None` if the work limit was reached. There are
@@ -460,8 +434,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
             return None;
         }
         let flow_node = self.nodes.get(node);
-        let accesses = matches!(flow_node, FlowNode::CallResult(..)).then(|| self.statement_reads(node));
-        let input_scalars = accesses.as_ref().and_then(|accesses| accesses.input_scalars.as_ref());
+        let own_reads = matches!(flow_node, FlowNode::CallResult(..)).then(|| self.statement_reads(node));
+        let input_scalars = own_reads.as_ref().and_then(|own_reads| own_reads.input_scalars.as_ref());
         let inflow =
             Rc::new(reaching_definitions(self.unit, &self.nodes, flow_node, input_scalars, &mut self.distances));
         self.computed_count += inflow.edges.len() + inflow.unparsed.len() + 1;
@@ -479,14 +453,8 @@ fn into_shared(references: Vec<ArrayReference>) -> Vec<Rc<ArrayReference>> {
 
 /// Returns the key for sorting and deduplicating the reads that flow to a root.
 fn contribution_key(contribution: &Contribution) -> (FlowPosition, Span, u32, &ArrayKey, bool, &SharedDistance) {
-    (
-        contribution.position,
-        contribution.read.span,
-        contribution.read.ordinal,
-        &contribution.read.array,
-        contribution.is_passed_to_unknown,
-        &contribution.distance,
-    )
+    let Contribution { read, position, distance, is_passed_to_unknown } = contribution;
+    (*position, read.span, read.ordinal, &read.array, *is_passed_to_unknown, distance)
 }
 
 /// Returns whether a read that flows to a root counts as part of the root's computation. The read must be in the root's

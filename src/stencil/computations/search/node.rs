@@ -46,11 +46,9 @@ pub(super) struct Nodes {
 
 impl Nodes {
     pub(super) fn new(unit: &UnitContext<'_>) -> Self {
-        let (statements, effects) = (unit.values.flow.statements.len(), &unit.values.flow.effects);
-        let mut call_definitions = Vec::new();
-        for definitions in
-            effects.definitions.as_raw_slice().chunk_by(|previous, next| previous.position == next.position)
-        {
+        let (statement_count, effects) = (unit.values.flow.statements.len(), &unit.values.flow.effects);
+        let mut call_results = Vec::new();
+        for definitions in effects.definitions.as_raw_slice().chunk_by(|left, right| left.position == right.position) {
             let by_functions = LazyCell::new(|| defined_by_functions(unit, definitions[0].position));
             for &Definition { position, variable, kind, .. } in definitions {
                 let is_node = match kind {
@@ -61,12 +59,12 @@ impl Nodes {
                     }
                     DefinitionKind::Assignment | DefinitionKind::Other | DefinitionKind::Unparsed => false,
                 };
-                call_definitions.extend(is_node.then_some((position, variable)));
+                call_results.extend(is_node.then_some((position, variable)));
             }
         }
-        call_definitions.sort_unstable();
-        call_definitions.dedup();
-        Nodes { statement_count: statements, call_results: call_definitions, returned_values: Vec::new() }
+        call_results.sort_unstable();
+        call_results.dedup();
+        Nodes { statement_count, call_results, returned_values: Vec::new() }
     }
 
     pub(super) fn count(&self) -> usize {
@@ -77,13 +75,11 @@ impl Nodes {
         let Some(index) = id.index().checked_sub(self.statement_count) else {
             return FlowNode::Statement(position_of(id));
         };
-        match self.call_results.get(index) {
-            Some(&(position, variable)) => FlowNode::CallResult(position, variable),
-            None => {
-                let (position, variable) = self.returned_values[index - self.call_results.len()];
-                FlowNode::ReturnedValue(position, variable)
-            }
+        if let Some(&(position, variable)) = self.call_results.get(index) {
+            return FlowNode::CallResult(position, variable);
         }
+        let (position, variable) = self.returned_values[index - self.call_results.len()];
+        FlowNode::ReturnedValue(position, variable)
     }
 
     pub(super) fn statement(&self, position: FlowPosition) -> FlowNodeId {

@@ -40,10 +40,9 @@ impl FlowSearch<'_, '_> {
         let (before, zero_distance) = (root.contributions.len(), self.distances.get(0));
         for node in self.nodes_flowing_into(root, key.1.clone()).ones().map(FlowNodeId::new) {
             let position = self.nodes.get(node).position();
-            let node_accesses = self.statement_reads[node]
-                .iter()
-                .filter(|accesses| accesses.unknown_call.is_none_or(|call| call == node));
-            let reads = node_accesses.flat_map(|accesses| &accesses.reads);
+            let own_reads = self.statement_reads[node].as_ref();
+            let own_reads = own_reads.filter(|reads| reads.unknown_call.is_none_or(|call| call == node));
+            let reads = own_reads.into_iter().flat_map(|own_reads| &own_reads.reads);
             let relevant_reads = reads.filter(|read| belongs_to_root(self.unit, root.position, position, read));
             root.contributions.extend(relevant_reads.map(|read| Contribution {
                 read: Rc::clone(read),
@@ -65,10 +64,8 @@ impl FlowSearch<'_, '_> {
         if self.possibly_missed.is_none() {
             let definitions = self.unit.values.flow.effects.definitions.iter();
             let mut contributions: Vec<Contribution> = Vec::new();
-            for position in definitions
-                .filter(|definition| definition.kind == DefinitionKind::Assignment)
-                .map(|definition| definition.position)
-            {
+            let assignments = definitions.filter(|definition| definition.kind == DefinitionKind::Assignment);
+            for position in assignments.map(|definition| definition.position) {
                 for read in &self.statement_reads(self.nodes.statement(position)).reads {
                     if !limits::reached!(MISSED, contributions.len() >= MISSED)
                         && contributions.iter().all(|contribution| contribution.read.array != read.array)
@@ -105,8 +102,8 @@ impl FlowSearch<'_, '_> {
                     continue;
                 }
                 visited_nodes.insert(id.index());
-                let accesses = self.statement_reads(id);
-                if let Some(call) = accesses.unknown_call.filter(|&call| call != id) {
+                let own_reads = self.statement_reads(id);
+                if let Some(call) = own_reads.unknown_call.filter(|&call| call != id) {
                     pending.push(call);
                     continue;
                 }
@@ -115,15 +112,9 @@ impl FlowSearch<'_, '_> {
                     root.is_incomplete = true;
                     continue;
                 }
-                let input_scalars = accesses.input_scalars.as_ref();
-                self.examined_count += collect_unvisited_inputs(
-                    self.unit,
-                    &self.nodes,
-                    node,
-                    input_scalars,
-                    &mut visited_values,
-                    &mut pending,
-                );
+                let scalars = own_reads.input_scalars.as_ref();
+                self.examined_count +=
+                    collect_unvisited_inputs(self.unit, &self.nodes, node, scalars, &mut visited_values, &mut pending);
             }
             outer.sort_unstable();
             outer.dedup();

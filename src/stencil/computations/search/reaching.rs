@@ -34,8 +34,8 @@ pub(super) struct FlowEdge {
     pub(super) is_earlier: bool,
 }
 
-/// Returns the definitions that reach a node. For a call, `input_scalars` is the set of scalars on which the result depends, if
-/// known; only their definitions are returned.
+/// Returns the definitions that reach a node. For a call, `input_scalars` is the set of scalars on which the result
+/// depends, if known; only their definitions are returned.
 pub(super) fn reaching_definitions(
     unit: &UnitContext<'_>,
     nodes: &Nodes,
@@ -77,8 +77,8 @@ pub(super) fn reaching_definitions(
 }
 
 /// Adds the nodes that flow into a node through values that have not been visited yet, and returns the number of values
-/// visited. This avoids calling [`reaching_definitions`] for each call, which would take n² steps in a loop with n calls: every
-/// call reaches every other, because each may define its arguments.
+/// visited. This avoids calling [`reaching_definitions`] for each call, which would take n² steps in a loop with n
+/// calls: every call reaches every other, because each may define its arguments.
 pub(super) fn collect_unvisited_inputs(
     unit: &UnitContext<'_>,
     nodes: &Nodes,
@@ -102,8 +102,8 @@ pub(super) fn collect_unvisited_inputs(
     count
 }
 
-/// Returns the variable uses whose values flow into a node. For a call, `input_scalars` is the set of scalars on which the
-/// result depends, if known; only their uses are returned.
+/// Returns the variable uses whose values flow into a node. For a call, `input_scalars` is the set of scalars on which
+/// the result depends, if known; only their uses are returned.
 fn input_uses(
     unit: &UnitContext<'_>,
     node: FlowNode,
@@ -114,7 +114,7 @@ fn input_uses(
     // A function also receives arguments inside a condition.
     let is_function = matches!(node, FlowNode::CallResult(..)) && !SubroutineCall::is_at(unit, node.position());
     flow.uses_at(node.position()).filter(move |&index| {
-        let Use { variable, is_data_flow: flows, .. } = flow.effects.uses[index];
+        let Use { variable, is_data_flow, .. } = flow.effects.uses[index];
         let is_wanted = match node {
             FlowNode::Statement(_) => true,
             FlowNode::CallResult(..) => input_scalars.is_none_or(|scalars| scalars.contains(&variable)),
@@ -122,11 +122,8 @@ fn input_uses(
         };
         // A loop variable gets its value from the loop, whatever an unparsed statement may contain.
         let symbol = flow.effects.variables.symbol(variable);
-        (flows || is_function)
-            && is_wanted
-            && flow
-                .induction_variables(enclosing_loop)
-                .all(|(_, induction_variable)| induction_variable.symbol != symbol)
+        let is_counter = || flow.induction_variables(enclosing_loop).any(|(_, counter)| counter.symbol == symbol);
+        (is_data_flow || is_function) && is_wanted && !is_counter()
     })
 }
 
@@ -153,8 +150,8 @@ fn node_of(unit: &UnitContext<'_>, nodes: &Nodes, definition: Definition) -> Opt
     }
 }
 
-/// Returns whether a definition can contribute reads to a root in the loop `use_loop`, which encloses the use of the value.
-/// The definition must be in that loop or an enclosing loop, unless the use is in no loop.
+/// Returns whether a definition can contribute reads to a root in the loop `use_loop`, which encloses the use of the
+/// value. The definition must be in that loop or an enclosing loop, unless the use is in no loop.
 fn may_belong(unit: &UnitContext<'_>, use_loop: Option<LoopId>, defined: FlowPosition) -> bool {
     let loops = &unit.values.flow.loops;
     let defined = loops.innermost(defined);

@@ -22,7 +22,7 @@ pub(super) struct PathStep {
     pub(super) variable: Option<VariableId>,
     pub(super) distance: DistanceId,
     /// The previous level of the search path at which this step's variable was defined, if any.
-    pub(super) previous_definition_level: Option<usize>,
+    pub(super) previous_level: Option<usize>,
     pub(super) reaching: Rc<Inflow>,
     /// The number of reaching definitions that remain to be followed.
     pub(super) pending: usize,
@@ -92,14 +92,19 @@ impl SearchState {
     }
 
     /// Pushes a statement on the search path.
-    pub(super) fn enter(&mut self, mut step: PathStep) {
+    pub(super) fn enter(
+        &mut self,
+        node: FlowNodeId,
+        variable: Option<VariableId>,
+        distance: DistanceId,
+        reaching: Rc<Inflow>,
+    ) {
         let level = self.path.len();
-        self.level[step.node] = Some(level);
-        if let Some(variable) = step.variable {
-            step.previous_definition_level = self.defined_at[variable].replace(level);
-        }
-        self.record_searched(step.node, step.distance, Some(Pruning::default()));
-        self.path.push(step);
+        self.level[node] = Some(level);
+        let previous_level = variable.and_then(|variable| self.defined_at[variable].replace(level));
+        self.record_searched(node, distance, Some(Pruning::default()));
+        let (pending, pruning, waiting) = (reaching.edges.len(), Pruning::default(), Vec::new());
+        self.path.push(PathStep { node, variable, distance, previous_level, reaching, pending, pruning, waiting });
     }
 
     /// Records the result of searching a statement at an iteration distance. `searched` is `None` if the statement must
@@ -130,9 +135,9 @@ impl SearchState {
     /// Returns the depth of the deepest statement on the search path that makes the search skip a definition, if any.
     /// That statement is the defining node itself or, for a value from an earlier iteration, another definition of the
     /// same variable.
-    pub(super) fn pruning_level(&self, hop: FlowEdge) -> Option<usize> {
-        let same_variable = if hop.is_earlier { self.defined_at[hop.variable] } else { None };
-        self.level[hop.node].max(same_variable)
+    pub(super) fn pruning_level(&self, edge: FlowEdge) -> Option<usize> {
+        let same_variable = if edge.is_earlier { self.defined_at[edge.variable] } else { None };
+        self.level[edge.node].max(same_variable)
     }
 
     /// Calls `note` to record why the search skipped a definition below the last statement on the search path.
@@ -148,7 +153,7 @@ impl SearchState {
         let height = self.path.len();
         self.level[step.node] = None;
         if let Some(variable) = step.variable {
-            self.defined_at[variable] = step.previous_definition_level;
+            self.defined_at[variable] = step.previous_level;
         }
         // The step's own level is irrelevant to the steps above it.
         remove(&mut step.pruning.earlier_values, height);
