@@ -168,12 +168,12 @@ impl<C: FindingCommand> CheckTask<C> {
         output_settings.syntax.take_if(|_| mode == CheckMode::Edit(FixDestination::Filter));
         checker.adjust_output(&mut output_settings);
         let narrowing = arguments.narrowing.clone();
-        let extent = match (arguments.fix_specs, arguments.fix_code) {
+        let fix_scope = match (arguments.fix_specs, arguments.fix_code) {
             (true, _) => FixScope::Specifications,
             (false, true) => FixScope::Code,
             (false, false) => FixScope::Safe,
         };
-        Ok(CheckTask { mode, fix_scope: extent, checker, narrowing, output_settings })
+        Ok(CheckTask { mode, fix_scope, checker, narrowing, output_settings })
     }
 
     /// Returns the findings to report for a file.
@@ -244,13 +244,10 @@ impl<C: FindingCommand> CheckTask<C> {
         if self.output_settings.verbose {
             outcome.notes.push(format!("{}: {}", path.display(), counted(changed_lines, "change")));
         }
-        match edit {
-            FixDestination::Filter => outcome.diff_or_text = fixed,
-            FixDestination::Diff => outcome.diff_or_text = edit::unified_diff(path, bytes, &fixed),
-            FixDestination::InPlace if self.output_settings.output.format.is_human_readable() => {
-                outcome.diff_or_text = edit::unified_diff(path, bytes, &fixed);
-            }
-            FixDestination::InPlace => {}
+        if edit == FixDestination::Filter {
+            outcome.diff_or_text = fixed;
+        } else if edit == FixDestination::Diff || self.output_settings.output.format.is_human_readable() {
+            outcome.diff_or_text = edit::unified_diff(path, bytes, &fixed);
         }
         Ok((edit != FixDestination::Diff).then_some((fixed_view, after)))
     }
@@ -339,6 +336,6 @@ pub(super) fn run_checker<C: FindingCommand>(
         ..run::common_flags(paths, source, output_options)
     };
     let settings = run::load_settings(flags, paths, source)?;
-    let plan = CheckTask::new(checker(&settings), arguments, &settings)?;
-    run::run(&plan, settings, paths, output_options, false, terminal)
+    let task = CheckTask::new(checker(&settings), arguments, &settings)?;
+    run::run(&task, settings, paths, output_options, false, terminal)
 }

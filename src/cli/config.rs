@@ -1,8 +1,8 @@
 //! The configuration file: `camfort.toml`, or the table `[extra.camfort]` of an `fpm.toml`. See
 //! docs/reference/configuration.md.
 //!
-//! [`find_config`] locates the one file that configures a run, and parses it into a [`Config`] with the position of each
-//! value. [`super::settings`] combines it with the command line.
+//! [`find_config`] locates the one file that configures a run, and parses it into a [`Config`] with the position of
+//! each value. [`super::settings`] combines it with the command line.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -245,13 +245,11 @@ impl Config {
         };
         let mut rules: RuleTable = other.rules.into_iter().filter(|(rule_name, _)| !is_overridden(rule_name)).collect();
         rules.extend(self.rules);
-        let mut inputs = other.inputs;
-        self.inputs.into_iter().for_each(|(data, sources)| {
-            inputs.retain(|existing_data, _| existing_data.value != data.value);
-            inputs.insert(data, sources);
-        });
-        let mut axes = other.axes;
-        axes.retain(|inherited_axis, _| self.axes.keys().all(|own_axis| own_axis.value != inherited_axis.value));
+        // Removing a key first lets the new one bring its own span.
+        let (mut inputs, mut axes) = (other.inputs, other.axes);
+        inputs.retain(|data, _| !self.inputs.contains_key(data));
+        inputs.extend(self.inputs);
+        axes.retain(|axis, _| !self.axes.contains_key(axis));
         axes.extend(self.axes);
         Config {
             form: self.form.or(other.form),
@@ -314,10 +312,8 @@ pub(super) fn find_config(paths: &[PathBuf], config_arguments: &[String]) -> any
         let (directory, texts) = (paths::normalised(Path::new(".")), SourceTexts::new("--config", Vec::new()));
         ConfigFile { directory, config: Config::default(), is_named: false, texts, inline_settings: Vec::new() }
     };
-    settings
-        .into_iter()
-        .try_fold(file.unwrap_or_else(empty_config), |file, text| file.with_inline_setting(text))
-        .map(Some)
+    let file = file.unwrap_or_else(empty_config);
+    settings.into_iter().try_fold(file, |file, text| file.with_inline_setting(text)).map(Some)
 }
 
 fn find_file(paths: &[PathBuf], named_file: Option<&Path>) -> anyhow::Result<Option<ConfigFile>> {
@@ -437,14 +433,9 @@ fn first_unknown_key(config: &DeTable<'_>) -> Option<UnknownKey> {
     let files = config.get("files").and_then(|files| files.get_ref().as_array());
     let tables = files.into_iter().flatten().filter_map(|table| table.get_ref().as_table());
     let in_files = tables.flat_map(unknown_keys::<FilesTable>);
-    let requires = config.get("requires").and_then(|requires| requires.get_ref().as_table());
-    let in_requires = requires.into_iter().flat_map(unknown_keys::<RequiresTable>);
-    let facts = config.get("facts").and_then(|facts| facts.get_ref().as_table());
-    let in_facts = facts.into_iter().flat_map(unknown_keys::<FactsTable>);
-    unknown_keys::<Config>(config)
-        .into_iter()
-        .chain(in_files)
-        .chain(in_requires)
-        .chain(in_facts)
-        .min_by_key(|unknown| unknown.span.start)
+    let table = |key: &str| config.get(key).and_then(|table| table.get_ref().as_table());
+    let in_requires = table("requires").into_iter().flat_map(unknown_keys::<RequiresTable>);
+    let in_facts = table("facts").into_iter().flat_map(unknown_keys::<FactsTable>);
+    let unknown = unknown_keys::<Config>(config).into_iter().chain(in_files).chain(in_requires).chain(in_facts);
+    unknown.min_by_key(|key| key.span.start)
 }

@@ -9,7 +9,7 @@ use camfort_lint_rules::ProgramFamily;
 use camfort_lint_rules::axes::{self, Axes};
 use camfort_project::analysis::Session;
 use camfort_project::program::Collector;
-use camfort_project::workspace::discovery::{self, Exclusions};
+use camfort_project::workspace::discovery;
 use camfort_project::workspace::{Driver, OtherFiles, Project, files};
 use camfort_semantics::{flow, procedures};
 use camfort_shapes::Shapes;
@@ -17,28 +17,19 @@ use camfort_stencil::computations;
 use camfort_syntax::print::{tree_text, unparse};
 
 use super::Exit;
-use super::arguments::{DebugArguments, FileArguments, Phase};
+use super::arguments::{FileArguments, Phase};
 use super::settings::Settings;
 use super::terminal::Terminal;
 
-pub(super) fn parse(arguments: &FileArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
-    print_phase(Phase::Tree, arguments, terminal)
-}
-
 /// Prints the result of a phase.
-pub(super) fn run(arguments: &DebugArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
-    print_phase(arguments.phase, &arguments.file, terminal)
-}
-
-fn print_phase(phase: Phase, arguments: &FileArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
+pub(super) fn run(phase: Phase, arguments: &FileArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let path = arguments.file.as_path();
     let named_paths = [path.to_path_buf()];
     let settings = Settings::load(&named_paths, arguments.source.flags(), &arguments.source.config)?;
     let bytes = read(path).with_context(|| format!("cannot read '{}'", path.display()))?;
     settings.report_warnings(terminal);
     let driver = Driver::new(Some(1))?;
-    let exclusions =
-        Exclusions::new(&settings.exclude, &settings.configured_exclusions, None, settings.source.roots.clone())?;
+    let exclusions = settings.exclusions(None)?;
     let rest = || discovery::other_project_files(&named_paths, &exclusions);
     let other_files = match phase {
         Phase::Statements | Phase::Tree | Phase::Unparse => OtherFiles::Never,
@@ -70,14 +61,8 @@ fn dump(phase: Phase, project: &Project, path: &Path, bytes: Vec<u8>, settings: 
             text.collect::<Vec<_>>().join("\n")
         }
         Phase::Computations => {
-            let computations = computations::computations(
-                tree,
-                resolved,
-                settings.stencils.paper,
-                &BTreeSet::new(),
-                &computations::NoLibrary,
-            );
-            computations::dump(tree, &computations)
+            let (paper, library) = (settings.stencils.paper, &computations::NoLibrary);
+            computations::dump(tree, &computations::computations(tree, resolved, paper, &BTreeSet::new(), library))
         }
         Phase::Obligations => {
             let session = Session::<Shapes>::new(project, settings.shape_options());

@@ -38,13 +38,14 @@ pub(super) struct FileFixes {
 
 impl FileFixes {
     /// Collects the changes for a file's findings. `check` returns the findings for an edited text.
-    pub(super) fn new(extent: FixScope, view: &FileView<'_>, findings: &[Finding], check: &Recheck<'_>) -> FileFixes {
-        let (mut repairs, has_deferred) = select_repairs(view, if extent == FixScope::Code { findings } else { &[] });
+    pub(super) fn new(scope: FixScope, view: &FileView<'_>, findings: &[Finding], check: &Recheck<'_>) -> FileFixes {
+        let (mut repairs, has_deferred_repairs) =
+            select_repairs(view, if scope == FixScope::Code { findings } else { &[] });
         let proposed: Vec<LineChange> =
             repairs.iter().filter_map(|(&line, parts)| edit::repaired_line(&view.tree().source, line, parts)).collect();
         let in_code = without_new_errors(view, &proposed, check);
         repairs.retain(|line, _| in_code.binary_search_by_key(line, |change| change.first_line).is_ok());
-        let changes_for = |finding: &Finding| match (&finding.fix, extent) {
+        let changes_for = |finding: &Finding| match (&finding.fix, scope) {
             (Some(fix), FixScope::Specifications) => Some(fix.changes.clone()),
             (Some(fix), FixScope::Safe | FixScope::Code) => fix.safe_changes.clone(),
             (None, _) => None,
@@ -57,7 +58,7 @@ impl FileFixes {
             repairs_code: !in_code.is_empty(),
             lines: edit::sorted_without_conflicts(in_code.iter().chain(fixed.iter().flatten())),
             comment_fixes: fixed.len(),
-            has_deferred_repairs: has_deferred,
+            has_deferred_repairs,
             out_of_scope_fixes: findings.iter().filter(needs_fix_specs).count(),
         }
     }
@@ -81,14 +82,14 @@ impl FileFixes {
     /// with several faults may show them one at a time.
     pub(super) fn verify_progress(
         &self,
-        extent: FixScope,
+        scope: FixScope,
         edited: &FileView<'_>,
         findings: &[Finding],
         check: &Recheck<'_>,
     ) -> anyhow::Result<()> {
         // A fix may uncover new findings, such as a region variable that is now unused.
         ensure!(
-            self.repairs_code || FileFixes::new(extent, edited, findings, check).comment_fixes < self.comment_fixes,
+            self.repairs_code || FileFixes::new(scope, edited, findings, check).comment_fixes < self.comment_fixes,
             "'{}' was not modified: the fix would not remove the finding (please report this)",
             edited.path().display()
         );
@@ -126,18 +127,18 @@ type LineRepairs<'f> = BTreeMap<u32, Vec<&'f Suggestion>>;
 
 /// Returns the code repairs for the file in `view`, and whether any was left out because it overlaps an earlier one.
 fn select_repairs<'f>(view: &FileView<'_>, findings: &'f [Finding]) -> (LineRepairs<'f>, bool) {
-    let (mut lines, mut has_deferred) = (LineRepairs::new(), false);
+    let (mut lines, mut has_deferred_repairs) = (LineRepairs::new(), false);
     for repair in findings.iter().filter_map(automatic_repair).filter(|repair| repair.location.path == view.path()) {
         let (new, parts) = (&repair.location, lines.entry(repair.location.start.line).or_default());
         // Two insertions at one position overlap too, because both may add the same name.
         let overlaps = |old: &Location| old == new || old.start < new.end && new.start < old.end;
         match parts.iter().find(|part| overlaps(&part.location)) {
-            Some(&earlier) => has_deferred |= earlier != repair,
+            Some(&earlier) => has_deferred_repairs |= earlier != repair,
             None => parts.push(repair),
         }
     }
     lines.values_mut().for_each(|parts| parts.sort_by_key(|part| (part.location.start, part.location.end)));
-    (lines, has_deferred)
+    (lines, has_deferred_repairs)
 }
 
 fn is_repaired(finding: &Finding, repairs: &LineRepairs<'_>) -> bool {

@@ -12,7 +12,7 @@ use camfort_guard::base;
 use camfort_guard::{
     ArrayFindings, GuardOptions, GuardOutcome, ProgramComparison, ProgramRecorder, RecordedVersions, fixes,
 };
-use camfort_project::workspace::discovery::{self, Exclusions};
+use camfort_project::workspace::discovery;
 use camfort_project::workspace::program::Versions;
 use camfort_project::workspace::{Driver, Project, SourceOptions};
 use camfort_source::SourceTexts;
@@ -69,16 +69,9 @@ pub(super) struct GuardArguments {
     pub output_options: OutputArguments,
 }
 
-impl GuardArguments {
-    /// Returns the named paths, or the working directory.
-    pub(super) fn paths(&self) -> Vec<PathBuf> {
-        if self.paths.is_empty() { vec![PathBuf::from(".")] } else { self.paths.clone() }
-    }
-}
-
 pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let paths = PathArguments {
-        paths: arguments.paths(),
+        paths: if arguments.paths.is_empty() { vec![PathBuf::from(".")] } else { arguments.paths.clone() },
         stdin_filename: None,
         show_files: false,
         isolated: false,
@@ -105,8 +98,7 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
     terminal.set_output(options.output_file.as_deref(), Some(settings.format.into()))?;
     settings.report_warnings(terminal);
     let driver = Driver::new(options.jobs)?;
-    let exclusions =
-        Exclusions::new(&settings.exclude, &settings.configured_exclusions, None, settings.source.roots.clone())?;
+    let exclusions = settings.exclusions(None)?;
     let discovery = discovery::find(&paths.paths, &exclusions);
     run::report_skipped(&discovery, options.verbose, terminal);
     for (path, reason) in &discovery.unreadable {
@@ -225,10 +217,7 @@ struct EditedFiles {
 
 impl EditedFiles {
     fn add(&mut self, path: &Path, text: EditedText) {
-        self.texts
-            .entry(path.to_owned())
-            .and_modify(|existing_text| existing_text.new.clone_from(&text.new))
-            .or_insert(text);
+        self.texts.entry(path.to_owned()).and_modify(|existing| existing.new.clone_from(&text.new)).or_insert(text);
     }
 
     /// Applies the replacements of the findings that the user would see. Returns whether any text changed.
@@ -298,33 +287,24 @@ fn report(
     source: &SourceOptions,
     terminal: &mut Terminal,
 ) -> anyhow::Result<FindingCounts> {
-    let mut printer = FindingPrinter {
-        output: &output_settings.output,
-        source,
-        texts: HashMap::new(),
-        counts: FindingCounts::default(),
-    };
-    let mut document = Document::new(&output_settings.output, output_settings.contents);
+    let output = &output_settings.output;
+    let mut printer = FindingPrinter { source, texts: HashMap::new(), counts: FindingCounts::default() };
+    let mut document = Document::new(output, output_settings.contents);
     terminal.print(document.head().as_bytes())?;
     // Each array's change and the changed reads and ranges are notes, but are shown unless only errors are wanted.
-    let with_notes = Output {
-        lowest_severity: match output_settings.output.lowest_severity {
-            Severity::Error => Severity::Error,
-            _ => Severity::Note,
-        },
-        ..output_settings.output.clone()
-    };
+    let lowest_severity = if output.lowest_severity == Severity::Error { Severity::Error } else { Severity::Note };
+    let with_notes = Output { lowest_severity, ..output.clone() };
     for ArrayFindings { heading, uses, is_harmless } in groups {
-        let output = if is_harmless { printer.output } else { &with_notes };
-        let mut text = printer.report(output, heading.into_iter().collect(), &mut document)?;
-        text.push_str(&printer.report(printer.output, uses, &mut document)?);
+        let heading_output = if is_harmless { output } else { &with_notes };
+        let mut text = printer.report(heading_output, heading.into_iter().collect(), &mut document)?;
+        text.push_str(&printer.report(output, uses, &mut document)?);
         output_settings.print(&text, terminal)?;
         if terminal.is_output_closed() {
             break;
         }
     }
     let mut text = printer.report(&with_notes, footprints, &mut document)?;
-    text.push_str(&printer.report(printer.output, comments, &mut document)?);
+    text.push_str(&printer.report(output, comments, &mut document)?);
     output_settings.print(&text, terminal)?;
     document.print_tail(|text| output_settings.print(text, terminal))?;
     Ok(printer.counts)
@@ -332,7 +312,6 @@ fn report(
 
 /// A printer of findings, with the source texts that they quote.
 struct FindingPrinter<'m> {
-    output: &'m Output,
     /// The source of the texts. Only its roots may be quoted.
     source: &'m SourceOptions,
     texts: HashMap<PathBuf, SourceTexts>,
@@ -345,12 +324,11 @@ impl FindingPrinter<'_> {
         for finding in findings {
             let path = finding.location.path.clone();
             let read = || {
-                self.source
-                    .roots
-                    .contains(&path)
-                    .then(|| self.source.files.read(&path).ok())
-                    .flatten()
-                    .unwrap_or_default()
+                if self.source.roots.contains(&path) {
+                    self.source.files.read(&path).unwrap_or_default()
+                } else {
+                    Vec::new()
+                }
             };
             let texts = self.texts.entry(path.clone()).or_insert_with(|| SourceTexts::new(path.clone(), read()));
             let emitted = document.add(output.render(Report::from_findings(&path, Some(texts), vec![finding])))?;

@@ -249,11 +249,8 @@ impl Task for InferTask {
         let listing = Some((summary, entries.collect()));
         let report = Report { path: view.path(), texts: Some(view.all_texts()), findings, listing };
         let report = self.output_settings.output.render(report);
-        let mut outcome = FileOutcome {
-            report,
-            summary: Summary::new(view, InferenceCounts::new(&result.inference)),
-            ..FileOutcome::default()
-        };
+        let summary = Summary::new(view, InferenceCounts::new(&result.inference));
+        let mut outcome = FileOutcome { report, summary, ..FileOutcome::default() };
         if let Err(error) = apply_insertions(self, view, &result, &mut outcome) {
             outcome.failures.push(format!("{error:#}"));
         }
@@ -302,10 +299,9 @@ impl Task for InferTask {
     fn finish(&self, _: &Session<'_, Self::Analysis>) -> FileOutcome<InferenceCounts> {
         let included = std::mem::take(&mut *self.included_insertions.lock().unwrap_or_else(PoisonError::into_inner));
         let mut outcome = FileOutcome::default();
-        for included_file in included {
-            let edited = edit::apply_insertions(&included_file.bytes, &included_file.insertions);
-            match edit::write_atomically(&included_file.path, &included_file.bytes, &edited) {
-                Ok(()) => self.count_insertions(&included_file.path, &included_file.insertions, &mut outcome),
+        for IncludedInsertions { path, bytes, insertions } in included {
+            match edit::write_atomically(&path, &bytes, &edit::apply_insertions(&bytes, &insertions)) {
+                Ok(()) => self.count_insertions(&path, &insertions, &mut outcome),
                 Err(error) => outcome.failures.push(error.to_string()),
             }
         }
@@ -319,11 +315,8 @@ impl Task for InferTask {
 
     fn closing_text(&self, summary: &Summary<InferenceCounts>, failed: bool) -> String {
         let sentence = summary.sentence(&summary.counts.summary());
-        format!(
-            "{sentence}\n{}{}",
-            summary.counts.omissions_text(self.selection.reasons),
-            self.edit_summary(summary, failed)
-        )
+        let omissions = summary.counts.omissions_text(self.selection.reasons);
+        format!("{sentence}\n{omissions}{}", self.edit_summary(summary, failed))
     }
 }
 
@@ -337,8 +330,8 @@ pub(super) fn run(arguments: &InferArguments, terminal: &mut Terminal) -> anyhow
         ..run::common_flags(paths, source, output_options)
     };
     let settings = run::load_settings(flags, paths, source)?;
-    let plan = InferTask::new(arguments, &settings)?;
-    run::run(&plan, settings, paths, output_options, arguments.why, terminal)
+    let task = InferTask::new(arguments, &settings)?;
+    run::run(&task, settings, paths, output_options, arguments.why, terminal)
 }
 
 /// Returns whether the report lists every specification. It does so for a single file, or if an option selects
@@ -384,13 +377,13 @@ fn inference_filter(arguments: &InferArguments) -> anyhow::Result<InferenceFilte
 
 /// Applies the insertions to a file in the way that `InferMode` selects.
 fn apply_insertions(
-    plan: &InferTask,
+    task: &InferTask,
     view: &FileView<'_>,
     result: &InferOutcome,
     outcome: &mut FileOutcome<InferenceCounts>,
 ) -> anyhow::Result<()> {
-    if plan.mode == InferMode::Report {
-        if plan.is_digest {
+    if task.mode == InferMode::Report {
+        if task.is_digest {
             outcome.diff_or_text = digest_line(view.path(), result).into_bytes();
         }
         return Ok(());
@@ -402,12 +395,12 @@ fn apply_insertions(
         outcome.notes.push(format!("'{}' was not modified: its specifications have errors ({codes})", path.display()));
     }
     let edited = edited_text(view, insertions)?;
-    let is_left_to_the_end = plan.mode == InferMode::InPlace && !view.project().includers(path).is_empty();
-    match &plan.mode {
+    let is_left_to_the_end = task.mode == InferMode::InPlace && !view.project().includers(path).is_empty();
+    match &task.mode {
         InferMode::InPlace if insertions.is_empty() => {}
         InferMode::InPlace if is_left_to_the_end => {
             let (path, bytes, insertions) = (path.to_path_buf(), bytes.to_vec(), insertions.to_vec());
-            plan.write_at_end(IncludedInsertions { path, bytes, insertions });
+            task.write_at_end(IncludedInsertions { path, bytes, insertions });
         }
         InferMode::InPlace => edit::write_atomically(path, bytes, &edited)?,
         InferMode::Diff => outcome.diff_or_text = edit::unified_diff(path, bytes, &edited),
@@ -416,14 +409,14 @@ fn apply_insertions(
         InferMode::Report => {}
     }
     if !is_left_to_the_end {
-        plan.count_insertions(path, insertions, outcome);
+        task.count_insertions(path, insertions, outcome);
     }
-    result.included.iter().try_for_each(|included| apply_included_insertions(plan, view, included, outcome))
+    result.included.iter().try_for_each(|included| apply_included_insertions(task, view, included, outcome))
 }
 
 /// Applies the insertions to an included file in the way that `InferMode` selects.
 fn apply_included_insertions(
-    plan: &InferTask,
+    task: &InferTask,
     view: &FileView<'_>,
     included: &IncludedInsertions,
     outcome: &mut FileOutcome<InferenceCounts>,
@@ -433,16 +426,16 @@ fn apply_included_insertions(
     if !view.is_same_program_with(path, &edited) {
         bail!("'{}' was not modified: the insertion would change the program (please report this)", path.display());
     }
-    match &plan.mode {
+    match &task.mode {
         InferMode::InPlace => {
-            plan.write_at_end(included.clone());
+            task.write_at_end(included.clone());
             return Ok(());
         }
         InferMode::Diff => outcome.diff_or_text.extend(edit::unified_diff(path, bytes, &edited)),
         InferMode::Copy(folder) => write_copy(&copy_path(folder, path), &edited)?,
         InferMode::Filter | InferMode::Report => return Ok(()),
     }
-    plan.count_insertions(path, insertions, outcome);
+    task.count_insertions(path, insertions, outcome);
     Ok(())
 }
 

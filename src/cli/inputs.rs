@@ -177,11 +177,8 @@ impl InputsTask {
         // One of several programs may read other files.
         for (path, plan) in validation.skipped_plans.iter().map(|&index| &programs[index]) {
             if self.output_settings.verbose || !reads_nothing(plan) {
-                outcome.notes.push(format!(
-                    "the program in '{}' was skipped: {}",
-                    path.display(),
-                    describe_read_files(plan)
-                ));
+                let inputs = describe_read_files(plan);
+                outcome.notes.push(format!("the program in '{}' was skipped: {inputs}", path.display()));
             }
         }
         self.coverage.get_or_init(|| coverage);
@@ -239,12 +236,10 @@ impl DataCoverage {
                 result.unchecked_from.map(|line| format!("; text outside the groups is skipped from line {line} on"));
             self.lines += &format!("{path}: {groups}{}\n", rest.unwrap_or_default());
             if !groups.unset_variables.is_empty() {
-                let (listed_names, omitted_names) =
+                let (listed, omitted) =
                     groups.unset_variables.split_at(groups.unset_variables.len().min(MAX_UNSET_NAMES));
-                let suffix =
-                    if omitted_names.is_empty() { String::new() } else { format!(" and {} more", omitted_names.len()) };
-                self.lines +=
-                    &format!("{path}: not set, and no default is known: {}{suffix}\n", listed_names.join(", "));
+                let suffix = if omitted.is_empty() { String::new() } else { format!(" and {} more", omitted.len()) };
+                self.lines += &format!("{path}: not set, and no default is known: {}{suffix}\n", listed.join(", "));
             }
         }
         match (&result.namelists, result.unchecked_from) {
@@ -331,11 +326,8 @@ fn describe_read_files(plan: &Plan) -> String {
 
 pub(super) fn run(arguments: &InputsArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let InputsArguments { paths, check, plan, approximate, namelists, source, output_options } = arguments;
-    let files: Vec<InputFile> = check
-        .iter()
-        .map(|typed| split_argument(typed))
-        .map(|(name, path)| InputFile::load(name, path.into()))
-        .collect();
+    let data_files = check.iter().map(|typed| split_argument(typed));
+    let files: Vec<InputFile> = data_files.map(|(name, path)| InputFile::load(name, path.into())).collect();
     // Plans follow the primary configuration, but a namelist group may be read in any branch.
     let needs_groups = namelists.is_some() || files.iter().any(InputFile::has_groups);
     let mut flags: Flags = run::common_flags(paths, source, output_options);

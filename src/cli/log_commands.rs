@@ -99,8 +99,8 @@ pub(super) struct EscapingWriter<W: Write> {
 }
 
 impl<W: Write> EscapingWriter<W> {
-    pub(super) fn new(to: W) -> Self {
-        EscapingWriter { inner: to, incomplete_line: Vec::new() }
+    pub(super) fn new(inner: W) -> Self {
+        EscapingWriter { inner, incomplete_line: Vec::new() }
     }
 }
 

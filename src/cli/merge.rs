@@ -46,9 +46,9 @@ pub(super) fn setting_lines_text(lines: &[SettingLine]) -> String {
         settings.iter().map(|line| line.chars().count()).filter(|&width| width <= MAX_ALIGNED_WIDTH).max().unwrap_or(0);
     let pairs = settings.iter().zip(lines);
     pairs
-        .map(|(setting, SettingLine { origin: from, .. })| match from.is_empty() {
+        .map(|(setting, SettingLine { origin, .. })| match origin.is_empty() {
             true => format!("{setting}\n"),
-            false => format!("{setting:<width$}  # {from}\n"),
+            false => format!("{setting:<width$}  # {origin}\n"),
         })
         .collect()
 }
@@ -62,8 +62,8 @@ pub(super) struct SettingsMerge<'f> {
 }
 
 impl SettingsMerge<'_> {
-    fn record_setting(&mut self, key: &str, value: String, from: String) {
-        self.lines.push(SettingLine { key: key.to_owned(), value, origin: from });
+    fn record(&mut self, key: &str, value: String, origin: String) {
+        self.lines.push(SettingLine { key: key.to_owned(), value, origin });
     }
 
     fn location_text<T>(&self, setting: &Located<T>) -> String {
@@ -86,15 +86,15 @@ impl SettingsMerge<'_> {
         default: T,
         text: impl Fn(&T) -> String,
     ) -> T {
-        let (value, from) = match (flag, file) {
+        let (value, origin) = match (flag, file) {
             (Some(value), _) => (value, "command line".to_owned()),
             (None, Some(setting)) => {
-                let from = self.location_text(&setting);
-                (setting.value, from)
+                let origin = self.location_text(&setting);
+                (setting.value, origin)
             }
             (None, None) => (default, "default".to_owned()),
         };
-        self.record_setting(key, text(&value), from);
+        self.record(key, text(&value), origin);
         value
     }
 
@@ -122,12 +122,11 @@ impl SettingsMerge<'_> {
                 let parsed = FatalProcedure::parse(&procedure.value);
                 options.fatal_procedures.push(parsed.map_err(|message| self.error(procedure, &message))?);
             }
-            let texts: Vec<String> = fatal.value.iter().map(|procedure| toml_string(&procedure.value)).collect();
-            self.record_setting("requires.fatal", format!("[{}]", texts.join(", ")), self.location_text(fatal));
+            self.record("requires.fatal", toml_array(&fatal.value), self.location_text(fatal));
         }
         if let Some(stops) = &config.requires.stops {
             options.is_stop_message_failure = stops.value.0 == Stops::Text;
-            self.record_setting("requires.stops", toml_string(&value_name(&stops.value.0)), self.location_text(stops));
+            self.record("requires.stops", toml_string(&value_name(&stops.value.0)), self.location_text(stops));
         }
         Ok(options)
     }
@@ -136,8 +135,7 @@ impl SettingsMerge<'_> {
     /// are any.
     pub(super) fn facts(&mut self, config: &Config) -> anyhow::Result<Vec<StatedFact>> {
         let Some(assume) = &config.facts.assume else { return Ok(Vec::new()) };
-        let texts: Vec<String> = assume.value.iter().map(|fact| toml_string(&fact.value)).collect();
-        self.record_setting("facts.assume", format!("[{}]", texts.join(", ")), self.location_text(assume));
+        self.record("facts.assume", toml_array(&assume.value), self.location_text(assume));
         let parse = |fact: &Located<String>| {
             StatedFact::parse(&fact.value, self.location_text(fact)).map_err(|message| self.error(fact, &message))
         };
@@ -154,7 +152,7 @@ impl SettingsMerge<'_> {
             let name = name.map(str::to_owned);
             data_files.push(DataSettings { name, path: below(Path::new(path)), sources: below(&sources.value) });
             let key = format!("inputs.{}", toml_string(&typed.value));
-            self.record_setting(&key, toml_string(&sources.value.display().to_string()), self.location_text(sources));
+            self.record(&key, toml_string(&sources.value.display().to_string()), self.location_text(sources));
         }
         data_files
     }
@@ -175,12 +173,8 @@ impl SettingsMerge<'_> {
                 }
                 assignments.push((spelling, &axis.value));
             }
-            let texts: Vec<String> = names.iter().map(|name| toml_string(&name.value)).collect();
-            self.record_setting(
-                &format!("axes.{}", toml_string(&axis.value)),
-                format!("[{}]", texts.join(", ")),
-                self.location_text(axis),
-            );
+            let key = format!("axes.{}", toml_string(&axis.value));
+            self.record(&key, toml_array(names), self.location_text(axis));
             stated_axes.push((axis.value.clone(), names.iter().map(|name| name.value.clone()).collect()));
         }
         Ok(stated_axes)
@@ -190,16 +184,14 @@ impl SettingsMerge<'_> {
     /// sets it, because the default is unlimited.
     pub(super) fn line_length(&mut self, file: &Option<Located<NonZeroUsize>>) -> Option<usize> {
         let setting = file.as_ref()?;
-        let from = self.location_text(setting);
-        self.record_setting("line-length", setting.value.to_string(), from);
+        self.record("line-length", setting.value.to_string(), self.location_text(setting));
         Some(setting.value.get())
     }
 
     /// Merges the URL of the rule pages. `--show-settings` lists it only if the configuration file sets it.
     pub(super) fn rule_url(&mut self, file: &Option<Located<RuleUrl>>) -> Option<String> {
         let setting = file.as_ref()?;
-        let from = self.location_text(setting);
-        self.record_setting("rule-url", toml_string(&setting.value.0), from);
+        self.record("rule-url", toml_string(&setting.value.0), self.location_text(setting));
         Some(setting.value.0.clone())
     }
 
@@ -211,17 +203,17 @@ impl SettingsMerge<'_> {
         file: Option<Located<Vec<T>>>,
         text: impl Fn(&T) -> String,
     ) -> Vec<T> {
-        let mut from = Vec::new();
+        let mut origin = Vec::new();
         if !flags.is_empty() {
-            from.push("command line".to_owned());
+            origin.push("command line".to_owned());
         }
-        from.extend(file.as_ref().map(|setting| self.location_text(setting)));
-        if from.is_empty() {
-            from.push("default".to_owned());
+        origin.extend(file.as_ref().map(|setting| self.location_text(setting)));
+        if origin.is_empty() {
+            origin.push("default".to_owned());
         }
         let items: Vec<T> = flags.into_iter().chain(file.map(|setting| setting.value).unwrap_or_default()).collect();
         let texts: Vec<String> = items.iter().map(text).collect();
-        self.record_setting(key, format!("[{}]", texts.join(", ")), from.join(" and "));
+        self.record(key, format!("[{}]", texts.join(", ")), origin.join(" and "));
         items
     }
 
@@ -240,10 +232,8 @@ impl SettingsMerge<'_> {
     ) -> Vec<PathBuf> {
         let working_directory = std::env::current_dir().unwrap_or_default();
         let relative_path = |path: &PathBuf| paths::strip_root(&working_directory, &directory.join(path));
-        let file = config
-            .include_paths
-            .as_ref()
-            .map(|list| list.as_ref().map(|list| list.iter().map(relative_path).collect()));
+        let configured = config.include_paths.as_ref();
+        let file = configured.map(|list| list.as_ref().map(|list| list.iter().map(relative_path).collect()));
         self.list("include-paths", flags, file, |path| toml_string(&paths::text(path)))
     }
 
@@ -264,7 +254,7 @@ impl SettingsMerge<'_> {
         configured: Option<&Located<PathBuf>>,
         roots: &SourceRoots,
     ) -> anyhow::Result<Option<PathBuf>> {
-        let (path, from) = match (flag, configured.zip(self.file)) {
+        let (path, origin) = match (flag, configured.zip(self.file)) {
             (None, None) => return Ok(None),
             (Some(path), _) => (path, "command line".to_owned()),
             (None, Some((setting, _))) if setting.value == Path::new(NO_FILE) => {
@@ -278,7 +268,7 @@ impl SettingsMerge<'_> {
                 (path, self.location_text(setting))
             }
         };
-        self.record_setting(key, toml_string(&paths::text(&path)), from);
+        self.record(key, toml_string(&paths::text(&path)), origin);
         Ok(Some(path))
     }
 
@@ -296,14 +286,11 @@ impl SettingsMerge<'_> {
         let database = self.path("compile-commands", flags.compile_commands.clone(), configured, &roots)?;
         let is_chosen = flags.compile_commands.is_some()
             || configured.zip(self.file).is_some_and(|(setting, file)| file.is_from_user(&setting.span));
-        let build = build::read_build_description(
-            &searched_directories(named_paths, &roots, false),
-            database.as_deref(),
-            &roots,
-        )?;
+        let directories = searched_directories(named_paths, &roots, false);
+        let build = build::read_build_description(&directories, database.as_deref(), &roots)?;
         self.warnings.extend(build.warnings.iter().cloned());
         if let (None, Some(path)) = (&database, build.databases.first()) {
-            self.record_setting("compile-commands", toml_string(&paths::text(path)), "found".to_owned());
+            self.record("compile-commands", toml_string(&paths::text(path)), "found".to_owned());
         }
         let trusted = if is_chosen { build.include_directories() } else { Vec::new() };
         Ok((build, self.source_roots(named_paths, flags, directory, trusted)))
@@ -319,16 +306,10 @@ impl SettingsMerge<'_> {
         directory: &Path,
         build_directories: Vec<PathBuf>,
     ) -> SourceRoots {
-        let chosen = |file: &'_ &ConfigFile| {
-            file.config.include_paths.as_ref().is_some_and(|list| file.is_from_user(&list.span))
-        };
-        let include_setting = self.file.filter(chosen).and_then(|file| file.config.include_paths.as_ref());
-        let configured_directories =
-            include_setting.into_iter().flat_map(|list| list.value.iter().map(|path| directory.join(path)));
-        SourceRoots::new(
-            named_paths,
-            flags.include.iter().cloned().chain(configured_directories).chain(build_directories),
-        )
+        let configured =
+            self.file.and_then(|file| file.config.include_paths.as_ref().filter(|list| file.is_from_user(&list.span)));
+        let configured = configured.into_iter().flat_map(|list| list.value.iter().map(|path| directory.join(path)));
+        SourceRoots::new(named_paths, flags.include.iter().cloned().chain(configured).chain(build_directories))
     }
 
     /// Returns the exclusion globs of the configuration file.
@@ -353,11 +334,11 @@ impl SettingsMerge<'_> {
                 .map_err(|error| self.error(&table.glob, &error.to_string()))?;
         }
         if !config.rules.is_empty() {
-            self.record_setting("\n[rules]", String::new(), String::new());
+            self.record("\n[rules]", String::new(), String::new());
         }
         for (rule_name, level) in &config.rules {
-            let from = self.location_text(rule_name);
-            self.record_setting(&toml_string(&rule_name.value), toml_string(&value_name(&level.value.0)), from);
+            let value = toml_string(&value_name(&level.value.0));
+            self.record(&toml_string(&rule_name.value), value, self.location_text(rule_name));
         }
         Ok(levels)
     }
@@ -377,7 +358,7 @@ impl SettingsMerge<'_> {
     }
 
     /// Returns the per-file overrides.
-    pub(super) fn file_forms(
+    pub(super) fn per_file_settings(
         &mut self,
         directory: PathBuf,
         tables: &[FilesTable],
@@ -393,22 +374,18 @@ impl SettingsMerge<'_> {
                     "this table sets nothing: add form, fixed-line-length, types, define, rules or preprocess";
                 return Err(self.error(glob, message));
             }
-            self.record_setting("\n[[files]]", String::new(), String::new());
-            let from = self.location_text(glob);
-            self.record_setting("glob", toml_string(&glob.value), from);
+            self.record("\n[[files]]", String::new(), String::new());
+            self.record("glob", toml_string(&glob.value), self.location_text(glob));
             if let Some(form) = form {
-                let from = self.location_text(form);
-                self.record_setting("form", toml_string(&value_name(&form.value.0)), from);
+                self.record("form", toml_string(&value_name(&form.value.0)), self.location_text(form));
             }
             if let Some(length) = fixed_line_length {
-                let from = self.location_text(length);
-                self.record_setting("fixed-line-length", line_length_text(&length.value.0), from);
+                self.record("fixed-line-length", line_length_text(&length.value.0), self.location_text(length));
             }
             for (key, list) in [("types", types), ("define", define)] {
                 if let Some(list) = list {
                     let texts: Vec<String> = list.value.iter().map(|text| toml_string(text)).collect();
-                    let from = self.location_text(list);
-                    self.record_setting(key, format!("[{}]", texts.join(", ")), from);
+                    self.record(key, format!("[{}]", texts.join(", ")), self.location_text(list));
                 }
             }
             if let Some((first, _)) = rules.first_key_value() {
@@ -416,8 +393,7 @@ impl SettingsMerge<'_> {
                     format!("{} = {}", toml_string(&rule_name.value), toml_string(&value_name(&level.value.0)))
                 };
                 let texts: Vec<String> = rules.iter().map(text).collect();
-                let from = self.location_text(first);
-                self.record_setting("rules", format!("{{ {} }}", texts.join(", ")), from);
+                self.record("rules", format!("{{ {} }}", texts.join(", ")), self.location_text(first));
             }
             let expansion =
                 preprocess.as_ref().map(|command| self.expansion_command(command, allowed)).transpose()?.flatten();
@@ -442,15 +418,14 @@ impl SettingsMerge<'_> {
         let Some(command) = ExpansionCommand::new(&text.value) else {
             return Err(self.error(text, "the command is empty"));
         };
-        let from = self.location_text(text);
+        let origin = self.location_text(text);
         if !may_run {
-            let refused = format!(
-                "{from}: '{}' was not run, so its files are read unexpanded; to run it, use `--allow-commands` or pass the configuration file to `--config`",
+            self.warnings.push(format!(
+                "{origin}: '{}' was not run, so its files are read unexpanded; to run it, use `--allow-commands` or pass the configuration file to `--config`",
                 text.value
-            );
-            self.warnings.push(refused);
+            ));
         }
-        self.record_setting("preprocess", toml_string(&text.value), from);
+        self.record("preprocess", toml_string(&text.value), origin);
         Ok(may_run.then_some(command))
     }
 
@@ -504,6 +479,11 @@ pub(super) fn apply_rule_selection(levels: &mut Levels, selected: &[String], ign
 /// Formats text as a TOML string.
 pub(super) fn toml_string(text: &str) -> String {
     toml::Value::String(text.to_owned()).to_string()
+}
+
+/// Formats strings as a TOML array.
+fn toml_array(items: &[Located<String>]) -> String {
+    format!("[{}]", items.iter().map(|item| toml_string(&item.value)).collect::<Vec<_>>().join(", "))
 }
 
 fn line_length_text(length: &FixedLineLength) -> String {

@@ -132,10 +132,10 @@ impl OutputSettings {
         options: &OutputArguments,
         settings: &Settings,
         contents: Contents,
-        prints_data: bool,
+        prints_diff_or_text: bool,
         writes_files: bool,
     ) -> anyhow::Result<Self> {
-        if prints_data && !settings.format.is_human_readable() {
+        if prints_diff_or_text && !settings.format.is_human_readable() {
             bail!("standard output would mix the findings with the edited text or the diff");
         }
         let lowest_severity = match (options.quiet, options.verbose) {
@@ -145,17 +145,17 @@ impl OutputSettings {
             (_, true) => Severity::Note,
             _ => Severity::Warning,
         };
-        let in_colour = match (prints_data, &options.output_file) {
+        let in_colour = match (prints_diff_or_text, &options.output_file) {
             (true, _) => is_stderr_coloured(options.color),
             (false, Some(_)) => options.color == Color::Always,
             (false, None) => is_stdout_coloured(options.color),
         };
-        let is_terminal = !prints_data && options.output_file.is_none() && io::stdout().is_terminal();
+        let is_terminal = !prints_diff_or_text && options.output_file.is_none() && io::stdout().is_terminal();
         let root = std::env::current_dir().unwrap_or_default();
         let is_listed = options.verbose || settings.format.includes_all_findings();
-        let summarised = unselected_rules(&[&rules::INCLUDE_NOT_FOUND, &rules::MODULE_NOT_FOUND], options);
+        let summarised_rules = unselected_rules(&[&rules::INCLUDE_NOT_FOUND, &rules::MODULE_NOT_FOUND], options);
         let output = Output {
-            gaps: GapPolicy { summarised_rules: summarised, is_listed },
+            gaps: GapPolicy { summarised_rules, is_listed },
             format: settings.format,
             registry: RULES,
             levels: settings.stencils.levels.clone(),
@@ -166,14 +166,7 @@ impl OutputSettings {
             causes: Causes::default(),
         };
         let syntax = Some(settings.format.into());
-        Ok(OutputSettings {
-            output,
-            contents,
-            prints_diff_or_text: prints_data,
-            syntax,
-            writes_files,
-            verbose: options.verbose,
-        })
+        Ok(OutputSettings { output, contents, prints_diff_or_text, syntax, writes_files, verbose: options.verbose })
     }
 
     /// Prints a part of the report. It goes to standard error if standard output is reserved for a diff or for edited
@@ -232,9 +225,7 @@ pub(super) fn run<T: Task>(
     settings.report_warnings(terminal);
     let driver =
         Driver::new(options.jobs.or_else(|| T::Analysis::HAS_DEPENDENCIES.then(Driver::thread_count_with_spare)?))?;
-    let roots = settings.source.roots.clone();
-    let exclusions =
-        Exclusions::new(&settings.exclude, &settings.configured_exclusions, task.output_directory(), roots)?;
+    let exclusions = settings.exclusions(task.output_directory())?;
     let from_stdin = paths.reads_stdin()?;
     let mut discovery = match from_stdin {
         true => DiscoveredFiles { files: vec![paths.stdin_name().to_path_buf()], ..DiscoveredFiles::default() },
@@ -262,9 +253,8 @@ pub(super) fn run<T: Task>(
         let rest = (!paths.isolated).then(|| &*rest);
         let streams =
             (is_stdout_coloured(options.color), is_stderr_coloured(options.color), io::stdout().is_terminal());
-        if let Some(exit) =
-            cache.replay_or_record(&(&discovery.files, rest, streams, known_findings.digest()), terminal)?
-        {
+        let circumstances = (&discovery.files, rest, streams, known_findings.digest());
+        if let Some(exit) = cache.replay_or_record(&circumstances, terminal)? {
             return Ok(exit);
         }
     }
@@ -272,14 +262,13 @@ pub(super) fn run<T: Task>(
     let document = Document::new(&task.output_settings().output, task.output_settings().contents);
     terminal.print(document.head().as_bytes())?;
     let mut run = Run { task, terminal, document, summary: Summary::default(), failed: false };
-    let needs_whole_program = T::Analysis::NEEDS_WHOLE_PROGRAM;
     let sources = RunSources {
-        discovered: &discovery,
+        discovery: &discovery,
         other_project_files: &|| rest.clone(),
         paths,
         exclusions: &exclusions,
         options: &settings.source,
-        needs_whole_program,
+        needs_whole_program: T::Analysis::NEEDS_WHOLE_PROGRAM,
         cache: cache.as_ref(),
     };
     run.analyse_files(&sources, &known_findings, &driver, !options.quiet)?;
@@ -297,7 +286,7 @@ pub(super) fn run<T: Task>(
 
 /// The files of a run, and how to find and read the rest of their project.
 struct RunSources<'s> {
-    discovered: &'s DiscoveredFiles,
+    discovery: &'s DiscoveredFiles,
     /// Returns the files of the project that were not named on the command line.
     other_project_files: &'s dyn Fn() -> Vec<PathBuf>,
     paths: &'s PathArguments,
@@ -311,21 +300,14 @@ struct RunSources<'s> {
 impl RunSources<'_> {
     /// Indexes the project, as it is now or as it was in a revision. Calls `indexed` after each file.
     fn index_project(&self, revision: Option<&Revision>, driver: &Driver, indexed: impl FnMut()) -> Project {
-        let RunSources {
-            discovered: discovery,
-            other_project_files: rest,
-            paths,
-            exclusions,
-            options,
-            needs_whole_program,
-            cache,
-        } = *self;
+        let RunSources { discovery, other_project_files, paths, exclusions, options, needs_whole_program, cache } =
+            *self;
         let removed = |named_paths: &[PathBuf]| {
             revision.map(|old| old.removed_sources(named_paths, exclusions)).unwrap_or_default()
         };
         let files = [discovery.files.clone(), removed(&paths.named_paths())].concat();
         let rest = || {
-            let mut other_paths = rest();
+            let mut other_paths = other_project_files();
             other_paths.extend(removed(options.roots.projects()).into_iter().filter(|file| !files.contains(file)));
             other_paths
         };
@@ -415,7 +397,7 @@ impl<T: Task> Run<'_, T> {
         driver: &Driver,
         show_progress: bool,
     ) -> anyhow::Result<()> {
-        let (task, discovery) = (self.task, sources.discovered);
+        let (task, discovery) = (self.task, sources.discovery);
         for (path, reason) in &discovery.unreadable {
             self.print(unreadable_outcome(task, path, reason))?;
         }
@@ -464,22 +446,14 @@ impl<T: Task> Run<'_, T> {
         if self.task.output_settings().output.lowest_severity < Severity::Error {
             outcome.notes.iter().for_each(|note| self.terminal.note(&format!("note: {note}")));
         }
-        for failure in &outcome.failures {
-            self.failed = true;
-            self.terminal.note(&format!("error: {failure}"));
-        }
-        self.failed |= outcome.is_unreadable;
+        outcome.failures.iter().for_each(|failure| self.terminal.note(&format!("error: {failure}")));
+        self.failed |= outcome.is_unreadable || !outcome.failures.is_empty();
         self.summary.add(&outcome.summary);
         Ok(())
     }
 
     /// Prints the end of the run and returns its exit status.
-    fn close(
-        self,
-        options: &OutputArguments,
-        exit_settings: &ExitSettings,
-        always_table: bool,
-    ) -> anyhow::Result<Exit> {
+    fn close(self, options: &OutputArguments, exit: &ExitSettings, always_table: bool) -> anyhow::Result<Exit> {
         let Run { task, terminal, mut document, summary, failed } = self;
         let coverage = summary.coverage.summary(task.output_settings().output.gaps.is_listed);
         let closing = format!("{coverage}\n{}", task.closing_text(&summary, failed));
@@ -493,7 +467,7 @@ impl<T: Task> Run<'_, T> {
         if is_complete && !options.quiet && summary.files > 0 {
             terminal.print_to_stderr(&closing);
         }
-        Ok(exit_status(failed, &summary.findings, exit_settings))
+        Ok(exit_status(failed, &summary.findings, exit))
     }
 }
 
@@ -511,9 +485,8 @@ fn unreadable_outcome<T: Task>(task: &T, path: &Path, reason: &str) -> FileOutco
     let location = Location { path: path.to_path_buf(), start, end: start };
     let message = format!("Cannot read '{}': {reason}", path.display());
     let findings = vec![Finding::new(&rules::UNREADABLE_FILE, location, message)];
-    let mut outcome = FileOutcome { is_unreadable: true, ..FileOutcome::default() };
-    outcome.report = task.output_settings().output.render(Report::from_findings(path, None, findings));
-    outcome
+    let report = task.output_settings().output.render(Report::from_findings(path, None, findings));
+    FileOutcome { report, is_unreadable: true, ..FileOutcome::default() }
 }
 
 /// Builds the summary of an analysed file.

@@ -1,10 +1,10 @@
 //! `camfort-rs server`: the settings of the language server, and its streams.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use anyhow::anyhow;
 use camfort_project::workspace::Driver;
-use camfort_project::workspace::discovery::{self, Exclusions};
+use camfort_project::workspace::discovery;
 use camfort_stencil::{AssistOptions, StencilOptions};
 use clap::Args;
 
@@ -45,9 +45,7 @@ fn load_settings(arguments: &ServerArguments, roots: &[PathBuf]) -> anyhow::Resu
     let named_paths = if roots.is_empty() { &working_directory[..] } else { roots };
     let flags = Flags { exclude: arguments.exclude.globs.clone(), ..arguments.source.flags() };
     let settings = Settings::load(named_paths, flags, &arguments.source.config)?;
-    let source = settings.source.clone();
-    let exclusions =
-        Exclusions::new(&settings.exclude, &settings.configured_exclusions, None::<&Path>, source.roots.clone())?;
+    let exclusions = settings.exclusions(None)?;
     // Without a folder, only open documents are analysed.
     let paths = discovery::find(roots, &exclusions).files;
     let assist =
@@ -56,5 +54,14 @@ fn load_settings(arguments: &ServerArguments, roots: &[PathBuf]) -> anyhow::Resu
     let StencilOptions { paper, rules, levels, .. } = settings.stencils;
     let data = settings.data_files.clone();
     let guard = Some(GuardSettings { exclusions, paper_mode: paper, rules, levels });
-    Ok(ServerSettings { source, paths, assist, lint, inputs, data, guard, baseline: settings.baseline })
+    Ok(ServerSettings {
+        source: settings.source,
+        paths,
+        assist,
+        lint,
+        inputs,
+        data,
+        guard,
+        baseline: settings.baseline,
+    })
 }

@@ -3,7 +3,7 @@
 //! [`Settings::new`] combines the three key by key, and concatenates lists. It records the value and origin of each key
 //! for `--show-settings`.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use anyhow::Context;
@@ -110,12 +110,12 @@ impl Settings {
         let include_directories = merge.include_directories(flags.include, config, &directory);
         let defines = merge.list("defines", flags.define, config.defines.clone(), |text| toml_string(text));
         let max_configurations = merge.max_configurations(flags.primary_only, config);
-        let exclude_below = (directory.clone(), merge.exclusion_globs(&flags.exclude, config)?);
-        let exclusions = Arc::new(Exclusions::new(&flags.exclude, &exclude_below, None, roots.clone())?);
+        let configured_exclusions = (directory.clone(), merge.exclusion_globs(&flags.exclude, config)?);
+        let exclusions = Arc::new(Exclusions::new(&flags.exclude, &configured_exclusions, None, roots.clone())?);
         let headers = HeaderSearch::new(&searched_directories(named_paths, &roots, flags.isolated), exclusions);
         let baseline = merge.path("baseline", flags.baseline, config.baseline.as_ref(), &roots)?;
         let require = merge.choice("require", flags.require, &config.require, Require::Nothing);
-        let procedure = merge.choice("solver", flags.solver, &config.solver, DecisionProcedure::default());
+        let solver = merge.choice("solver", flags.solver, &config.solver, DecisionProcedure::default());
         let paper = merge.switch("paper", flags.paper, &config.paper);
         let nontrivial = merge.switch("nontrivial", flags.nontrivial, &config.nontrivial);
         let fixed = merge.switch("fixed", flags.fixed, &config.fixed);
@@ -130,17 +130,17 @@ impl Settings {
         let reports_harmless = merge.switch("report-harmless", false, &config.report_harmless);
         let failures = merge.failure_options(config)?;
         let facts = merge.facts(config)?;
-        let data = merge.data_files(config, &directory);
+        let data_files = merge.data_files(config, &directory);
         let axes = merge.axes(config)?;
         let mut levels = merge.levels(config, &directory)?;
         levels.set_reports_harmless(reports_harmless);
         apply_rule_selection(&mut levels, &flags.select, &flags.ignore)?;
-        let forms = merge.file_forms(directory.clone(), &config.files, flags.allow_commands)?;
+        let per_file = merge.per_file_settings(directory.clone(), &config.files, flags.allow_commands)?;
 
         let source = SourceOptions {
             form: form.form_choice(),
             fixed_line_length,
-            per_file: forms,
+            per_file,
             include_directories,
             defines,
             undefines: flags.undefine,
@@ -159,7 +159,7 @@ impl Settings {
                 fixed,
                 partial_dimensions,
                 lists_reads,
-                solver: procedure,
+                solver,
                 rules: RULES,
                 levels,
             },
@@ -167,13 +167,13 @@ impl Settings {
             line_length,
             rule_url,
             exclude: flags.exclude,
-            configured_exclusions: exclude_below,
+            configured_exclusions,
             baseline: baseline.filter(|path| path.as_os_str() != NO_FILE),
             require,
             failures,
             axes,
             facts,
-            data_files: data,
+            data_files,
             format,
             exit: ExitSettings { error_on_warning, exit_zero: flags.exit_zero },
             has_selection: !flags.select.is_empty(),
@@ -188,13 +188,17 @@ impl Settings {
         self.warnings.iter().for_each(|sentence| terminal.note(&format!("warning: {sentence}")));
     }
 
+    /// Returns the rules by which discovery skips files. It also skips `output_directory`.
+    pub(super) fn exclusions(&self, output_directory: Option<&Path>) -> anyhow::Result<Exclusions> {
+        Exclusions::new(&self.exclude, &self.configured_exclusions, output_directory, self.source.roots.clone())
+    }
+
     pub(super) fn infer_options(&self) -> InferOptions {
-        let narrowing = InferenceFilter::default();
         InferOptions {
             stencils: self.stencils.clone(),
             marker: self.marker,
             line_length: self.line_length,
-            filter: narrowing,
+            filter: InferenceFilter::default(),
             neighbours_only: !self.stencils.paper,
         }
     }

@@ -57,7 +57,7 @@ struct ShapesTask {
     options: ShapeOptions,
     narrowing: NarrowingArguments,
     output_settings: OutputSettings,
-    shown: ListingOptions,
+    listing_options: ListingOptions,
 }
 
 impl Task for ShapesTask {
@@ -79,8 +79,8 @@ impl Task for ShapesTask {
         let findings = flood::merge_repeats(findings);
         let unparsed_statements = view.unparsed_statements();
         let file = file_summary(view, &unparsed_statements);
-        procedures.iter_mut().for_each(|procedure| procedure.options = self.shown);
-        let listing = self.shown.is_any().then_some((file, procedures));
+        procedures.iter_mut().for_each(|procedure| procedure.options = self.listing_options);
+        let listing = self.listing_options.is_any().then_some((file, procedures));
         let report = Report { path: view.path(), texts: Some(view.all_texts()), findings, listing };
         let report = self.output_settings.output.render(report);
         FileOutcome { report, summary: Summary::new(view, counts), ..FileOutcome::default() }
@@ -112,6 +112,6 @@ pub(super) fn run(arguments: &ShapesArguments, terminal: &mut Terminal) -> anyho
     let contents = if listing_options.is_any() { Contents::Entries(ListedProcedure::NAME) } else { Contents::Findings };
     let mut output_settings = OutputSettings::new(output_options, &settings, contents, false, false)?;
     output_settings.output.gaps.summarised_rules.extend(run::unselected_rules(rules::SYNTAX, output_options));
-    let task = ShapesTask { options, narrowing: narrowing.clone(), output_settings, shown: listing_options };
+    let task = ShapesTask { options, narrowing: narrowing.clone(), output_settings, listing_options };
     run::run(&task, settings, paths, output_options, false, terminal)
 }

@@ -46,8 +46,8 @@ impl<C: Additive> Summary<C> {
         self.counts.add(&other.counts);
     }
 
-    /// Returns the summary that follows the coverage line: the number of statements, the text `analysis_summary`, and the
-    /// numbers of findings.
+    /// Returns the summary that follows the coverage line: the number of statements, the text `analysis_summary`, and
+    /// the numbers of findings.
     pub(super) fn sentence(&self, analysis_summary: &str) -> String {
         let text = counted(self.statements, "statement");
         match (analysis_summary, self.findings.sentence().as_str()) {

@@ -174,9 +174,8 @@ pub(super) fn confirm(question: &str) -> io::Result<bool> {
 /// terminal that allows them.
 pub(super) fn is_stdout_coloured(choice: Color) -> bool {
     match choice {
-        Color::Always => true,
-        Color::Never => false,
         Color::Auto => anstream::AutoStream::choice(&io::stdout()) != anstream::ColorChoice::Never,
+        choice => choice == Color::Always,
     }
 }
 

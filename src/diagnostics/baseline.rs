@@ -67,10 +67,9 @@ impl Baseline {
             return Err(BaselineError::MissingHeader);
         }
         for (number, line) in text.lines().enumerate() {
-            if line.is_empty() || line.starts_with('#') {
-                continue;
+            if !line.is_empty() && !line.starts_with('#') {
+                baseline.findings.insert(parse_known_finding(line).ok_or(BaselineError::InvalidLine(number + 1))?);
             }
-            baseline.findings.insert(parse_known_finding(line).ok_or(BaselineError::InvalidLine(number + 1))?);
         }
         Ok(baseline)
     }
@@ -86,7 +85,7 @@ impl Baseline {
         let absolute_path = |finding: &Finding| paths::normalised(&finding.location.path);
         let mut fingerprints = Fingerprints::new(&self.directory, Some(texts));
         let describe = |finding: &Finding| KnownFinding {
-            path: printable(&paths::relative_text(&self.directory, &absolute_path(finding))).into_owned(),
+            path: self.path_text(&finding.location.path),
             code: finding.rule.code.to_owned(),
             fingerprint: fingerprints.next_with_path(finding, &absolute_path(finding)),
         };

@@ -184,11 +184,8 @@ impl Finding {
         let mut lines: Vec<String> = locations.iter().map(|location| location.start.line.to_string()).collect();
         lines.dedup();
         let noun = if lines.len() == 1 { "line" } else { "lines" };
-        self.add_remark(format!(
-            "This occurs {}, in {noun} {}",
-            counted(locations.len(), "more time"),
-            lines.join(", ")
-        ));
+        let times = counted(locations.len(), "more time");
+        self.add_remark(format!("This occurs {times}, in {noun} {}", lines.join(", ")));
         self.repeats.extend(locations);
     }
 

@@ -8,12 +8,12 @@ use super::{Finding, Levels, Rule, Severity};
 pub struct GapPolicy {
     /// The rules whose findings are only counted in the coverage line, unless the configuration gives them a level.
     pub summarised_rules: Vec<&'static Rule>,
-    /// Whether the findings of the `summarised_rules` rules are also reported, as notes.
+    /// Whether the findings of the `summarised_rules` are also reported, as notes.
     pub is_listed: bool,
 }
 
 impl GapPolicy {
-    /// Removes the findings of the `summarised_rules` rules, or turns them into notes if `is_listed` is set.
+    /// Removes the findings of the `summarised_rules`, or turns them into notes if `is_listed` is set.
     pub fn apply(&self, levels: &Levels, findings: &mut Vec<Finding>) {
         findings.retain_mut(|finding| {
             let is_summarised = self.summarised_rules.contains(&finding.rule)

@@ -136,7 +136,7 @@ impl Levels {
     pub fn apply(&self, findings: &mut Vec<Finding>) {
         findings.retain_mut(|finding| {
             let Some(severity) = self.level(finding.rule, &finding.location.path).severity() else { return false };
-            let is_configured = self.configured_level(finding.rule, &finding.location.path).is_some();
+            let is_configured = self.is_configured(finding.rule, &finding.location.path);
             let is_weak = finding.severity == Severity::Note && finding.rule.level > Level::Note;
             if (is_configured || finding.rule.level == Level::Off) && !is_weak {
                 finding.severity = severity;

@@ -71,11 +71,8 @@ impl StencilGrid {
             let x = left + number as i64 * (columns * CELL_SIZE + GAP);
             if is_deep {
                 let middle = x + columns * CELL_SIZE / 2;
-                let _ = write!(
-                    svg,
-                    "<text x=\"{middle}\" y=\"11\" text-anchor=\"middle\">{}</text>",
-                    self.label(2, grid_offset)
-                );
+                let label = self.label(2, grid_offset);
+                let _ = write!(svg, "<text x=\"{middle}\" y=\"11\" text-anchor=\"middle\">{label}</text>");
             }
             for (row, row_offset) in upward.clone().rev().enumerate() {
                 for (column, column_offset) in column_offsets.clone().enumerate() {
@@ -114,13 +111,8 @@ impl StencilGrid {
             PictureCell::PossiblyRead => "perhaps",
             PictureCell::Unread => "unread",
         };
-        let side = CELL_SIZE - 2;
-        let _ = write!(
-            svg,
-            "<rect class=\"{class}\" x=\"{}\" y=\"{}\" width=\"{side}\" height=\"{side}\" rx=\"2\"/>",
-            x + 1,
-            y + 1
-        );
+        let (left, top, side) = (x + 1, y + 1, CELL_SIZE - 2);
+        let _ = write!(svg, r#"<rect class="{class}" x="{left}" y="{top}" width="{side}" height="{side}" rx="2"/>"#);
         if offsets.iter().all(|&offset| offset == 0) {
             let (middle, centre) = (x + CELL_SIZE / 2, y + CELL_SIZE / 2);
             let _ = write!(svg, "<circle class=\"origin\" cx=\"{middle}\" cy=\"{centre}\" r=\"4\"/>");
@@ -129,10 +121,8 @@ impl StencilGrid {
 
     fn cell_at(&self, cell_offsets: &[i64]) -> PictureCell {
         let read = |point: &Vec<Option<i64>>| {
-            let is_match = point
-                .iter()
-                .zip(cell_offsets)
-                .all(|(offset, &cell_offset)| offset.is_none_or(|offset| offset == cell_offset));
+            let mut pairs = point.iter().zip(cell_offsets);
+            let is_match = pairs.all(|(offset, &cell_offset)| offset.is_none_or(|offset| offset == cell_offset));
             match (is_match, point.iter().any(Option::is_none)) {
                 (false, _) => PictureCell::Unread,
                 (true, true) => PictureCell::PossiblyRead,

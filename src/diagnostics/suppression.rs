@@ -79,11 +79,8 @@ impl Allowances {
                 read.read_comment(texts, comment.span, registry, (&lines, &statement));
             }
         }
-        for comment in source
-            .comments
-            .iter()
-            .filter(|comment| !comment.has_own_line && allowed_rule_names(texts.bytes(comment.span)).is_some())
-        {
+        let trailing = source.comments.iter().filter(|comment| !comment.has_own_line);
+        for comment in trailing.filter(|comment| allowed_rule_names(texts.bytes(comment.span)).is_some()) {
             let line = LineRange::between(texts, comment.span, comment.span);
             let latest =
                 comment.statements_before.checked_sub(1).and_then(|index| source.statements.get(index as usize));
@@ -118,28 +115,25 @@ impl Allowances {
         texts: &SourceTexts,
         comment: Span,
         registry: Registry,
-        covered: (&LineRange, &LineRange),
+        (block, statement): (&LineRange, &LineRange),
     ) {
         let fault = |span, message: String| Finding::new(&UNUSED_ALLOW, Location::from_span(texts, span), message);
-        match allowed_rule_names(texts.bytes(comment)) {
-            None => {}
-            Some(Err(message)) => self.malformed_comments.push(fault(comment, message.to_owned())),
-            Some(Ok(entries)) => {
-                for (offset, word) in entries {
-                    let start = comment.start + offset as u32;
-                    let span = Span::new(start, start + word.len() as u32);
-                    let retired = registry.find_retired(word);
-                    match registry.find(word).or(retired.map(|retired| retired.successor)) {
-                        None => self.malformed_comments.push(fault(span, format!("Unknown rule '{word}'"))),
-                        Some(rule) => {
-                            let (block, statement) = (covered.0.clone(), covered.1.clone());
-                            // A comment that was written for a retired rule is never reported as needless.
-                            let allowance = Allowance { rule, block, is_used: retired.is_some() };
-                            self.allowances.insert((Location::from_span(texts, span), statement), allowance);
-                        }
-                    }
-                }
-            }
+        let names = match allowed_rule_names(texts.bytes(comment)) {
+            None => return,
+            Some(Err(message)) => return self.malformed_comments.push(fault(comment, message.to_owned())),
+            Some(Ok(names)) => names,
+        };
+        for (offset, word) in names {
+            let start = comment.start + offset as u32;
+            let span = Span::new(start, start + word.len() as u32);
+            let retired = registry.find_retired(word);
+            let Some(rule) = registry.find(word).or(retired.map(|retired| retired.successor)) else {
+                self.malformed_comments.push(fault(span, format!("Unknown rule '{word}'")));
+                continue;
+            };
+            // A comment that was written for a retired rule is never reported as needless.
+            let allowance = Allowance { rule, block: block.clone(), is_used: retired.is_some() };
+            self.allowances.insert((Location::from_span(texts, span), statement.clone()), allowance);
         }
     }
 
@@ -170,11 +164,8 @@ impl Allowances {
     pub fn unused_findings(&self, was_run: impl Fn(&Rule) -> bool) -> impl Iterator<Item = Finding> {
         let unused = self.allowances.iter().filter(move |(_, allowance)| !allowance.is_used && was_run(allowance.rule));
         unused.map(|((location, _), Allowance { rule, .. })| {
-            Finding::new(
-                &UNUSED_ALLOW,
-                location.clone(),
-                format!("This comment suppresses nothing: rule {} reports no finding here", rule.code),
-            )
+            let message = format!("This comment suppresses nothing: rule {} reports no finding here", rule.code);
+            Finding::new(&UNUSED_ALLOW, location.clone(), message)
         })
     }
 }

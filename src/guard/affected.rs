@@ -89,44 +89,44 @@ pub enum Relevance {
     IncludesChangedFile,
 }
 
-/// Decides how much analysis each unchanged file needs. `changed_words` contains the words of both versions of all changed
-/// files.
+/// Decides how much analysis each unchanged file needs. `changed_words` contains the words of both versions of all
+/// changed files.
 pub fn relevance_of_files(changed_words: &FileWords, unchanged: &[FileWords]) -> Vec<Relevance> {
-    let mut concerns = vec![Relevance::None; unchanged.len()];
+    let mut relevances = vec![Relevance::None; unchanged.len()];
     // A module re-exports the modules that it uses, so a file that mentions an affected module is affected too.
     let mut defined = changed_words.defined.clone();
     let mut has_grown = true;
     while has_grown {
         has_grown = false;
-        for (concern, words) in concerns.iter_mut().zip(unchanged) {
-            if *concern < Relevance::SharesNames && !words.all.is_disjoint(&defined) {
-                *concern = Relevance::SharesNames;
+        for (relevance, words) in relevances.iter_mut().zip(unchanged) {
+            if *relevance < Relevance::SharesNames && !words.all.is_disjoint(&defined) {
+                *relevance = Relevance::SharesNames;
                 let previous_count = defined.len();
                 defined.extend(&words.modules);
                 has_grown |= defined.len() > previous_count;
             }
         }
     }
-    for (concern, words) in concerns.iter_mut().zip(unchanged) {
+    for (relevance, words) in relevances.iter_mut().zip(unchanged) {
         if !words.defined.is_disjoint(&changed_words.all) {
-            *concern = Relevance::SharesNames;
+            *relevance = Relevance::SharesNames;
         }
     }
     let mut mentioned = changed_words.all.clone();
-    let compared = concerns.iter().zip(unchanged).filter(|(concern, _)| **concern == Relevance::SharesNames);
+    let compared = relevances.iter().zip(unchanged).filter(|(relevance, _)| **relevance == Relevance::SharesNames);
     compared.for_each(|(_, words)| mentioned.extend(&words.all));
     let mut has_grown = true;
     while has_grown {
         has_grown = false;
-        for (concern, words) in concerns.iter_mut().zip(unchanged) {
-            if *concern == Relevance::None && !words.modules.is_disjoint(&mentioned) {
-                *concern = Relevance::ModulesOnly;
+        for (relevance, words) in relevances.iter_mut().zip(unchanged) {
+            if *relevance == Relevance::None && !words.modules.is_disjoint(&mentioned) {
+                *relevance = Relevance::ModulesOnly;
                 mentioned.extend(&words.all);
                 has_grown = true;
             }
         }
     }
-    concerns
+    relevances
 }
 
 /// Reduces the units of an unchanged file to the array uses that another file's change can affect, with their enclosing

@@ -83,37 +83,24 @@ impl Renamings {
         if let Some(new_name) = self.arrays.get(array) {
             return new_name.clone();
         }
-        match array.rsplit_once("::") {
-            Some((unit, name)) => match self.units.get(unit) {
-                Some(new_unit) => format!("{new_unit}::{name}"),
-                None => array.to_owned(),
-            },
-            None => array.to_owned(),
-        }
+        let Some((unit, name)) = array.rsplit_once("::") else { return array.to_owned() };
+        self.units.get(unit).map_or_else(|| array.to_owned(), |new_unit| format!("{new_unit}::{name}"))
     }
 }
 
 impl<'s> AlignedVersions<'s> {
     /// Aligns the old and new versions of a program. `units` holds the indices of the matched units as (old, new).
     pub(super) fn new(old: &'s Snapshot, new: &'s Snapshot, units: Vec<(usize, usize)>) -> Self {
-        let mut aligned = AlignedVersions {
-            old,
-            new,
-            statements: new.units.iter().map(|_| None).collect(),
-            renamings: Renamings::default(),
-            units,
-        };
+        let statements = new.units.iter().map(|_| None).collect();
+        let mut aligned = AlignedVersions { old, new, statements, renamings: Renamings::default(), units };
         for &(old_index, new_index) in &aligned.units {
             let (old_unit, new_unit) = (&old.units[old_index], &new.units[new_index]);
             if old_unit.name != new_unit.name {
                 aligned.renamings.units.insert(old_unit.name.clone(), new_unit.name.clone());
             }
         }
-        let renamed: Vec<(String, String)> = aligned
-            .units
-            .iter()
-            .flat_map(|&(old_index, new_index)| aligned.renamed_arrays(&old.units[old_index], &new.units[new_index]))
-            .collect();
+        let unit_pairs = aligned.units.iter().map(|&(before, after)| (&old.units[before], &new.units[after]));
+        let renamed: Vec<_> = unit_pairs.flat_map(|(old, new)| aligned.renamed_arrays(old, new)).collect();
         aligned.renamings.arrays.extend(renamed);
         aligned.align(None);
         aligned
@@ -183,21 +170,16 @@ impl<'s> AlignedVersions<'s> {
     /// Finds the renamed arrays of a unit. A removed array and an added array are paired if they have the same type,
     /// kind and bounds, and no other removed or added array does.
     fn renamed_arrays(&self, old: &'s UnitSnapshot, new: &'s UnitSnapshot) -> Vec<(String, String)> {
-        let is_declared_in =
-            |unit: &UnitSnapshot, array: &str| unit.arrays.iter().any(|declared| declared.array == array);
-        let removed_arrays: Vec<&ArrayDeclaration> = old
-            .arrays
-            .iter()
-            .filter(|declared| !is_declared_in(new, &self.renamings.current_name(&declared.array)))
-            .collect();
-        let is_new =
-            |array: &str| old.arrays.iter().all(|declared| self.renamings.current_name(&declared.array) != array);
-        let added_arrays: Vec<&ArrayDeclaration> =
-            new.arrays.iter().filter(|declared| is_new(&declared.array)).collect();
-        let is_kind =
+        let current_name = |declared: &ArrayDeclaration| self.renamings.current_name(&declared.array);
+        let still_exists = |array: &str| new.arrays.iter().any(|declared| declared.array == array);
+        let is_new = |array: &str| old.arrays.iter().all(|declared| current_name(declared) != array);
+        let removed: Vec<_> = old.arrays.iter().filter(|declared| !still_exists(&current_name(declared))).collect();
+        let added: Vec<_> = new.arrays.iter().filter(|declared| is_new(&declared.array)).collect();
+        let has_same_kind =
             |left: &ArrayDeclaration, right: &ArrayDeclaration| left.type_ == right.type_ && left.kind == right.kind;
-        let is_identical =
-            |left: &ArrayDeclaration, right: &ArrayDeclaration| is_kind(left, right) && left.bounds == right.bounds;
+        let is_identical = |left: &ArrayDeclaration, right: &ArrayDeclaration| {
+            has_same_kind(left, right) && left.bounds == right.bounds
+        };
         let unique_match =
             |declaration: &ArrayDeclaration,
              candidates: &[&'s ArrayDeclaration],
@@ -207,13 +189,13 @@ impl<'s> AlignedVersions<'s> {
             };
         let pair = |old_declaration: &&ArrayDeclaration| {
             let pair_by = |is_match: &dyn Fn(&ArrayDeclaration, &ArrayDeclaration) -> bool| {
-                let new_declaration = unique_match(old_declaration, &added_arrays, is_match)?;
-                unique_match(new_declaration, &removed_arrays, is_match)
+                let new_declaration = unique_match(old_declaration, &added, is_match)?;
+                unique_match(new_declaration, &removed, is_match)
                     .map(|_| (old_declaration.array.clone(), new_declaration.array.clone()))
             };
-            pair_by(&is_identical).or_else(|| pair_by(&is_kind))
+            pair_by(&is_identical).or_else(|| pair_by(&has_same_kind))
         };
-        removed_arrays.iter().filter_map(pair).collect()
+        removed.iter().filter_map(pair).collect()
     }
 
     /// Returns the current names of the arrays for which the subscripts of at least one use changed.
@@ -265,22 +247,19 @@ impl<'s> AlignedVersions<'s> {
         visit: &mut dyn FnMut(UseSite<'s>, UseSite<'s>),
     ) {
         for (new_index, new) in unit.statements.iter().enumerate() {
-            let Some(before) =
-                pairs.old_index(new_index).filter(|_| new.uses.iter().any(|array_use| is_wanted(&array_use.array)))
-            else {
-                continue;
-            };
-            for (old_use, new_use) in
-                matching::match_uses(&old_unit.statements[before], new, &|array| self.renamings.current_name(array))
-            {
-                let before = UseSite { unit: old_unit, statement: before, use_index: old_use };
+            let uses_wanted_array = || new.uses.iter().any(|array_use| is_wanted(&array_use.array));
+            let Some(old_index) = pairs.old_index(new_index).filter(|_| uses_wanted_array()) else { continue };
+            let old = &old_unit.statements[old_index];
+            for (old_use, new_use) in matching::match_uses(old, new, &|array| self.renamings.current_name(array)) {
+                let before = UseSite { unit: old_unit, statement: old_index, use_index: old_use };
                 visit(before, UseSite { unit, statement: new_index, use_index: new_use });
             }
         }
     }
 }
 
-/// Returns the hashes of the statements of `unit` that use an array and whose text also occurs in `other_unit`, in order.
+/// Returns the hashes of the statements of `unit` that use an array and whose text also occurs in `other_unit`, in
+/// order.
 fn shared_statement_hashes(unit: &UnitSnapshot, other_unit: &UnitSnapshot) -> Vec<u64> {
     let texts: FxHashSet<u64> = other_unit.statements.iter().map(|statement| statement.hash).collect();
     let with_arrays = unit.statements.iter().filter(|statement| !statement.uses.is_empty());

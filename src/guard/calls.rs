@@ -1,7 +1,7 @@
 //! Checks whether the actual arguments at call sites still have the shapes of their dummy arguments.
 
 use camfort_syntax::UnitKind;
-use camfort_syntax::intrinsics::{self, ResultShape};
+use camfort_syntax::intrinsics::{self, IntrinsicClass, ResultShape};
 use rustc_hash::FxHashMap;
 
 use super::affine::SymbolicSubscript;
@@ -41,9 +41,9 @@ impl<'a, 's> ProceduresByName<'a, 's> {
     pub(super) fn is_layout_independent(&self, procedure: &str) -> bool {
         intrinsics::procedure(procedure).is_some_and(|row| match row.shape {
             ResultShape::Reduction => true,
-            ResultShape::Scalar => row.class == intrinsics::IntrinsicClass::Inquiry,
+            ResultShape::Scalar => row.class == IntrinsicClass::Inquiry,
             ResultShape::Elemental => {
-                matches!(row.class, intrinsics::IntrinsicClass::PureSubroutine | intrinsics::IntrinsicClass::Subroutine)
+                matches!(row.class, IntrinsicClass::PureSubroutine | IntrinsicClass::Subroutine)
             }
             _ => false,
         })
@@ -65,11 +65,8 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         let units = self.new.get(name).map(Vec::as_slice).unwrap_or_default();
         let procedures: Vec<&&UnitSnapshot> =
             units.iter().filter(|unit| unit.kind != UnitKind::InterfaceBody).collect();
-        let ([procedure], Some(body)) =
-            (procedures.as_slice(), units.iter().find(|candidate| candidate.name == unit.name))
-        else {
-            return Vec::new();
-        };
+        let body = units.iter().find(|candidate| candidate.name == unit.name);
+        let ([procedure], Some(body)) = (procedures.as_slice(), body) else { return Vec::new() };
         let mut stale_declarations = Vec::new();
         for (dummy, body_dummy) in procedure.dummies.iter().zip(&body.dummies) {
             let changed = format!("{}::{dummy}", procedure.name);
@@ -99,16 +96,13 @@ impl<'a, 's> ProceduresByName<'a, 's> {
     pub(super) fn verdict(
         &self,
         unit: &UnitSnapshot,
-        before: Option<&UnitSnapshot>,
+        old_unit: Option<&UnitSnapshot>,
         old: &ArrayUse,
         new: &ArrayUse,
     ) -> Option<UseVerdict> {
-        let (UseKind::Argument(old_procedure, old_position), UseKind::Argument(procedure, position)) =
-            (&old.role, &new.role)
-        else {
-            return None;
-        };
-        let old_dummy = dummy_declaration(&self.old, before.unwrap_or(unit), old_procedure, old_position)?;
+        let UseKind::Argument(old_procedure, old_position) = &old.role else { return None };
+        let UseKind::Argument(procedure, position) = &new.role else { return None };
+        let old_dummy = dummy_declaration(&self.old, old_unit.unwrap_or(unit), old_procedure, old_position)?;
         let new_dummy = dummy_declaration(&self.new, unit, procedure, position)?;
         let (old_rank, new_rank) = self.changes.ranks(&new.array)?;
         let actual_before = effective_rank(old, old_rank)?;
@@ -117,7 +111,8 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         if actual_before != old_dummy.bounds.len() {
             return None;
         }
-        let bounds_text = |declaration: &ArrayDeclaration| subscripts_text(Some(&declaration.bounds));
+        let dummy_text =
+            || format!("{}{}", unqualified_name(&new_dummy.array), subscripts_text(Some(&new_dummy.bounds)));
         if actual_now != new_dummy.bounds.len()
             && new_dummy.bounds.iter().any(|bound| matches!(bound, SymbolicSubscript::Star(_)))
         {
@@ -126,10 +121,9 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         }
         if actual_now != new_dummy.bounds.len() {
             let reason = format!(
-                "'{}' has rank {actual_now}, but the dummy argument '{}{}' of '{procedure}' has rank {}",
+                "'{}' has rank {actual_now}, but the dummy argument '{}' of '{procedure}' has rank {}",
                 new.text(),
-                unqualified_name(&new_dummy.array),
-                bounds_text(new_dummy),
+                dummy_text(),
                 new_dummy.bounds.len()
             );
             return Some(UseVerdict::new(UseClass::ArgumentMismatch, reason));
@@ -141,10 +135,9 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         let dummy_layout = self.changes.layout(&new_dummy.array, new_dummy.bounds.len());
         if actual_layout.old_dimensions != dummy_layout.old_dimensions {
             let reason = format!(
-                "The dimensions of '{}' no longer match the dummy argument '{}{}' of '{procedure}'",
+                "The dimensions of '{}' no longer match the dummy argument '{}' of '{procedure}'",
                 new.name,
-                unqualified_name(&new_dummy.array),
-                bounds_text(new_dummy)
+                dummy_text()
             );
             return Some(UseVerdict::new(UseClass::ArgumentMismatch, reason));
         }
@@ -187,14 +180,11 @@ fn find_callee<'s>(
     procedure: &str,
 ) -> Option<&'s UnitSnapshot> {
     let units = procedures.get(procedure)?;
-    let host = |name: &str| name.rsplit_once("::").map(|(host, _)| host.to_owned());
-    let mut scope = Some(from.name.clone());
-    let mut contained_unit = None;
-    while let (None, Some(name)) = (contained_unit, scope) {
-        let qualified_name = format!("{name}::{procedure}");
-        contained_unit = units.iter().find(|unit| unit.name == qualified_name && unit.kind != UnitKind::InterfaceBody);
-        scope = host(&name);
-    }
+    let mut scopes = std::iter::successors(Some(from.name.as_str()), |&scope| Some(scope.rsplit_once("::")?.0));
+    let contained_unit = scopes.find_map(|scope| {
+        let qualified_name = format!("{scope}::{procedure}");
+        units.iter().find(|unit| unit.name == qualified_name && unit.kind != UnitKind::InterfaceBody)
+    });
     // Prefer the real procedure to an interface body.
     let procedures: Vec<&&UnitSnapshot> = units.iter().filter(|unit| unit.kind != UnitKind::InterfaceBody).collect();
     let unit = match (contained_unit, procedures.as_slice()) {

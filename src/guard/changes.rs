@@ -61,18 +61,13 @@ impl<'s> ChangedArrays<'s> {
         };
         let layouts: FxHashMap<String, LayoutChange> = bounds.iter().map(layout).collect();
         let statements = aligned.new.units.iter().flat_map(|unit| unit.statements.iter());
-        let is_shift_inquired = statements.flat_map(|statement| &statement.uses).any(|array_use| {
+        let has_shifted_bound_inquiry = statements.flat_map(|statement| &statement.uses).any(|array_use| {
             let (UseKind::Inquiry(name, _) | UseKind::Argument(name, _)) = &array_use.role else { return false };
             matches!(&**name, "lbound" | "ubound")
                 && layouts.get(&*array_use.array).is_some_and(LayoutChange::shifts_indices)
         });
-        ChangedArrays {
-            declarations: declared,
-            layouts,
-            bounds,
-            renamings: aligned.renamings.clone(),
-            has_shifted_bound_inquiry: is_shift_inquired,
-        }
+        let renamings = aligned.renamings.clone();
+        ChangedArrays { declarations: declared, layouts, bounds, renamings, has_shifted_bound_inquiry }
     }
 
     /// Returns the change of dimensions for each array that changed, omitting the arrays whose dimensions cannot be
@@ -231,11 +226,8 @@ fn count_votes(layout: &LayoutChange, uses: &[(UseSite<'_>, UseSite<'_>)]) -> us
     let no_loops = LoopChange::default();
     let follows_layout = |(before, new_site): &&(UseSite<'_>, UseSite<'_>)| {
         let (old, new) = (before.array_use(), new_site.array_use());
-        new.subscripts.is_some()
-            && UsePair { old, new, layout, bounds: (&[], &[]), loop_change: &no_loops, arrays_in_subscripts: &[] }
-                .verdict()
-                .class
-                == UseClass::UpToDate
+        let pair = UsePair { old, new, layout, bounds: (&[], &[]), loop_change: &no_loops, arrays_in_subscripts: &[] };
+        new.subscripts.is_some() && pair.verdict().class == UseClass::UpToDate
     };
     uses.iter().filter(follows_layout).count()
 }

@@ -111,16 +111,8 @@ enum LastListKind {
 
 impl<'r, 't> UseCollector<'r, 't> {
     pub(super) fn new(recorder: &'r FileRecorder<'t>, id: StatementId) -> Self {
-        let (uses, loops, masked) = (Vec::new(), Vec::new(), Vec::new());
-        UseCollector {
-            recorder,
-            id,
-            uses,
-            loops,
-            masked_spans: masked,
-            read_kind: UseKind::Read,
-            argument_kind: UseKind::Read,
-        }
+        let (uses, loops, masked_spans) = (Vec::new(), Vec::new(), Vec::new());
+        UseCollector { recorder, id, uses, loops, masked_spans, read_kind: UseKind::Read, argument_kind: UseKind::Read }
     }
 
     pub(super) fn collect_statement(&mut self, kind: &'t StatementKind) {
@@ -228,14 +220,12 @@ impl<'r, 't> UseCollector<'r, 't> {
     ) {
         let names = &self.recorder.tree.names;
         let affine = |expression: &Expression| Some(sum_of(expression, names));
-        self.loops.push(LoopBounds {
-            variable: self.recorder.texts.intern(names.text(variable.name)),
-            bounds: self.recorder.bounds.intern(SymbolicSubscript::Section(
-                affine(lower),
-                affine(upper),
-                step.and_then(affine),
-            )),
-        });
+        let bounds = self.recorder.bounds.intern(SymbolicSubscript::Section(
+            affine(lower),
+            affine(upper),
+            step.and_then(affine),
+        ));
+        self.loops.push(LoopBounds { variable: self.recorder.texts.intern(names.text(variable.name)), bounds });
         for bound in [Some(lower), Some(upper), step].into_iter().flatten() {
             self.masked_spans.push(bound.span);
             self.expression(bound, Access::Read);
@@ -334,12 +324,8 @@ impl<'r, 't> UseCollector<'r, 't> {
             array: self.recorder.texts.intern(array),
             name: self.recorder.texts.intern(path),
             subscripts: first.map(|list| {
-                let subscripts: Vec<SymbolicSubscript> = list
-                    .items
-                    .iter()
-                    .map(|item| SymbolicSubscript::from_argument(item, &|index| sum_of(index, names)))
-                    .collect();
-                self.recorder.subscripts.intern(subscripts)
+                let subscript = |item| SymbolicSubscript::from_argument(item, &|index| sum_of(index, names));
+                self.recorder.subscripts.intern(list.items.iter().map(subscript).collect::<Vec<_>>())
             }),
             place: self.recorder.provenance(span),
             places: collect_exact(items.iter().map(|item| self.recorder.provenance(item.span))),

@@ -116,14 +116,14 @@ impl FileComments {
     pub fn new(input: CheckInput<'_>, solver: &mut dyn Solver) -> Self {
         let scopes = input.scopes;
         let attached = input.specifications.attached.iter().enumerate();
-        let comment_place = |text: &SpecificationText, is_editable: bool| CommentLocation {
+        let comment_location = |text: &SpecificationText, is_editable: bool| CommentLocation {
             location: Location::from_span(&scopes.tree.source.texts, whole_span(text)),
             lines: CommentLines::from_text(scopes.tree, text),
             is_editable: is_editable && scopes.tree.source.texts.is_in_root(whole_span(text)),
         };
         let comments = attached.map(|(number, attached)| SpecificationComment {
             specification: attached.specification.clone(),
-            location: comment_place(&attached.text, !is_included_or_expanded(scopes.tree, attached.statement)),
+            location: comment_location(&attached.text, !is_included_or_expanded(scopes.tree, attached.statement)),
             mentioned_variables: mentioned_variables(
                 scopes,
                 &attached.specification.region,
@@ -143,7 +143,7 @@ impl FileComments {
         let regions = scopes.regions.all().iter().map(|(declared, _)| RecordedRegion {
             id: region_variable_id(scopes, declared),
             declaration: declared.declaration.clone(),
-            location: comment_place(&declared.text, true),
+            location: comment_location(&declared.text, true),
             mentioned_variables: mentioned_variables(
                 scopes,
                 &declared.declaration.region,
@@ -183,16 +183,9 @@ fn array_reads(
     let locate_read =
         |(statement, span, offsets)| ((input.statement_location(statement), Location::from_span(texts, span)), offsets);
     let (reads, offsets) = reads.map(locate_read).unzip();
-    let root = input.statement_location(computation.statement);
-    let followed_dimensions = Vec::new();
-    ArrayReads {
-        name: spelling.to_ascii_lowercase(),
-        root_location: root,
-        reads,
-        offsets,
-        followed_dimensions,
-        read_once: true,
-    }
+    let root_location = input.statement_location(computation.statement);
+    let name = spelling.to_ascii_lowercase();
+    ArrayReads { name, root_location, reads, offsets, followed_dimensions: Vec::new(), read_once: true }
 }
 
 fn followed_dimensions(access: &ArrayAccess) -> Vec<FollowedDimension> {
@@ -200,9 +193,7 @@ fn followed_dimensions(access: &ArrayAccess) -> Vec<FollowedDimension> {
         let mut first_dimension: Option<FollowedDimension> = None;
         for read in &access.reads {
             let read_dimension = match read.offsets[dimension].map(DecodedIndex::decode) {
-                Some(DecodedIndex::Offset(Direction::Along(target_dimension), _)) => {
-                    FollowedDimension::Along(target_dimension)
-                }
+                Some(DecodedIndex::Offset(Direction::Along(target), _)) => FollowedDimension::Along(target),
                 Some(DecodedIndex::Offset(Direction::Usual | Direction::Free, _)) => FollowedDimension::Default,
                 Some(DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::UnknownFixed) | None => continue,
             };

@@ -54,22 +54,14 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
         }
         let loops = LazyCell::new(|| UnitLoops::new(unit));
         let old_loops = LazyCell::new(|| UnitLoops::new(pairs.as_ref().map_or(unit, |(old_unit, _)| old_unit)));
-        for (position, statement) in unit.statements.iter().enumerate() {
-            let before = pairs.as_ref().and_then(|(old_unit, pairs)| Some((*old_unit, pairs.old_index(position)?)));
+        for (index, statement) in unit.statements.iter().enumerate() {
+            let old_version = pairs.as_ref().and_then(|(old_unit, pairs)| Some((*old_unit, pairs.old_index(index)?)));
             let is_concerned = |array_use: &ArrayUse| {
                 changes.is_changed(&array_use.array) || calls.is_passed_to_changed_dummy(unit, array_use)
             };
-            let is_affected = statement.uses.iter().any(is_concerned);
-            if is_affected {
+            if statement.uses.iter().any(is_concerned) {
                 let loops = (&*old_loops, &*loops);
-                let compared = ComparedStatement {
-                    changes: &changes,
-                    calls: &calls,
-                    unit,
-                    index: position,
-                    old_version: before,
-                    loops,
-                };
+                let compared = ComparedStatement { changes: &changes, calls: &calls, unit, index, old_version, loops };
                 suspicions.extend(compared.classify_uses(&mut arrays));
             }
         }
@@ -85,12 +77,8 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
     let paired_old: FxHashSet<usize> = aligned.units.iter().map(|&(old, _)| old).collect();
     let paired_new: FxHashSet<usize> = aligned.units.iter().map(|&(_, new)| new).collect();
     let names = |units: &[UnitSnapshot], paired: &FxHashSet<usize>| {
-        units
-            .iter()
-            .enumerate()
-            .filter(|(index, _)| !paired.contains(index))
-            .map(|(_, unit)| unit.name.clone())
-            .collect()
+        let unpaired = units.iter().enumerate().filter(|(index, _)| !paired.contains(index));
+        unpaired.map(|(_, unit)| unit.name.clone()).collect()
     };
     ProgramComparison {
         arrays,
@@ -115,9 +103,8 @@ fn count_removed_uses(
             Some((_, StatementPairs::ByNew(pairs))) => pairs.values().copied().collect(),
             None => FxHashSet::default(),
         };
-        for (_, statement) in
-            unit.statements.iter().enumerate().filter(|(index, _)| !matched_statements.contains(index))
-        {
+        let removed = unit.statements.iter().enumerate().filter(|(index, _)| !matched_statements.contains(index));
+        for (_, statement) in removed {
             for array_use in &statement.uses {
                 let new_name = aligned.renamings.current_name(&array_use.array);
                 if let Some(array) = arrays.get_mut(&new_name).filter(|_| changes.is_changed(&new_name)) {

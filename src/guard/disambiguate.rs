@@ -27,14 +27,7 @@ pub(super) fn nearest_file<'f, F: AsRef<str>>(files: impl IntoIterator<Item = &'
         let (file_components, target_components) = (Path::new(file).components(), Path::new(to).components());
         file_components.zip(target_components).take_while(|(left, right)| left == right).count()
     };
-    let mut best: Option<(usize, &'f F)> = None;
-    for file in files {
-        let shared = common(file.as_ref());
-        if best.is_none_or(|(best_count, _)| shared > best_count) {
-            best = Some((shared, file));
-        }
-    }
-    best.map(|(_, file)| file)
+    files.into_iter().min_by_key(|&file| std::cmp::Reverse(common(file.as_ref())))
 }
 
 /// Disambiguates the names of units that occur in several files, consistently in both programs.
@@ -161,21 +154,19 @@ fn rename_arrays_in(
 pub(super) fn disambiguate_common_blocks(old: &mut Snapshot, new: &mut Snapshot, pairs: &[(usize, usize)]) {
     let old_of: FxHashMap<usize, usize> = pairs.iter().map(|&(old, new)| (new, old)).collect();
     let bounds = |unit: &UnitSnapshot, array: &str| {
-        unit.arrays
-            .iter()
-            .find(|declared| declared.array == array)
-            .map(|declared| subscripts_text(Some(&declared.bounds)))
+        let declared = unit.arrays.iter().find(|declared| declared.array == array)?;
+        Some(subscripts_text(Some(&declared.bounds)))
     };
     // Find the old declaration of each array, by its new declaration and for each unit.
     let mut groups: FxHashMap<String, FxHashSet<String>> = FxHashMap::default();
-    let mut by_now: FxHashMap<(String, String), String> = FxHashMap::default();
-    let mut new_bounds_by_member: FxHashMap<(String, String), String> = FxHashMap::default();
-    let mut old_bounds_by_member: FxHashMap<(String, String), String> = FxHashMap::default();
+    let mut group_by_new_bounds: FxHashMap<(String, String), String> = FxHashMap::default();
+    let mut new_group_by_member: FxHashMap<(String, String), String> = FxHashMap::default();
+    let mut old_group_by_member: FxHashMap<(String, String), String> = FxHashMap::default();
     for unit in &old.units {
         for declared in unit.arrays.iter().filter(|declared| declared.array.starts_with('/')) {
             let old_bounds = subscripts_text(Some(&declared.bounds));
             groups.entry(declared.array.clone()).or_default().insert(old_bounds.clone());
-            old_bounds_by_member.insert((unit.name.clone(), declared.array.clone()), old_bounds);
+            old_group_by_member.insert((unit.name.clone(), declared.array.clone()), old_bounds);
         }
     }
     for matched in [true, false] {
@@ -188,10 +179,10 @@ pub(super) fn disambiguate_common_blocks(old: &mut Snapshot, new: &mut Snapshot,
                     continue;
                 }
                 let key = (declared.array.clone(), new_bounds.clone());
-                let group = old_bounds.unwrap_or_else(|| by_now.get(&key).cloned().unwrap_or(new_bounds));
-                by_now.entry(key).or_insert_with(|| group.clone());
+                let group = old_bounds.unwrap_or_else(|| group_by_new_bounds.get(&key).cloned().unwrap_or(new_bounds));
+                group_by_new_bounds.entry(key).or_insert_with(|| group.clone());
                 groups.entry(declared.array.clone()).or_default().insert(group.clone());
-                new_bounds_by_member.insert((unit.name.clone(), declared.array.clone()), group);
+                new_group_by_member.insert((unit.name.clone(), declared.array.clone()), group);
             }
         }
     }
@@ -202,18 +193,12 @@ pub(super) fn disambiguate_common_blocks(old: &mut Snapshot, new: &mut Snapshot,
     let new_name = |side: ProgramVersion, unit: &UnitSnapshot, array: &str| -> Option<String> {
         groups.get(array)?;
         let group_of = match side {
-            ProgramVersion::Old => &old_bounds_by_member,
-            ProgramVersion::New => &new_bounds_by_member,
+            ProgramVersion::Old => &old_group_by_member,
+            ProgramVersion::New => &new_group_by_member,
         };
         // An internal procedure uses the declarations of its host.
-        let mut scope = Some(unit.name.as_str());
-        let group = loop {
-            let unit = scope?;
-            match group_of.get(&(unit.to_owned(), array.to_owned())) {
-                Some(group) => break group,
-                None => scope = unit.rsplit_once("::").map(|(host, _)| host),
-            }
-        };
+        let mut scopes = std::iter::successors(Some(unit.name.as_str()), |&scope| Some(scope.rsplit_once("::")?.0));
+        let group = scopes.find_map(|scope| group_of.get(&(scope.to_owned(), array.to_owned())))?;
         let (block, array_name) = array.strip_prefix('/')?.rsplit_once('/')?;
         Some(format!("/{block} {group}/{array_name}"))
     };

@@ -143,8 +143,8 @@ fn headline(array: &ArrayReport) -> String {
     if before.bounds != new_declaration.bounds {
         clauses.push(format!("'{name}' changed from {} to {}", shape(before), shape(new_declaration)));
     }
-    if let Some(ChangedAllocation { old_bounds: before, new_bounds, .. }) = &array.allocation {
-        clauses.push(format!("'{name}' changed from {before} to {new_bounds}"));
+    if let Some(ChangedAllocation { old_bounds, new_bounds, .. }) = &array.allocation {
+        clauses.push(format!("'{name}' changed from {old_bounds} to {new_bounds}"));
     }
     if before.kind != new_declaration.kind {
         clauses.push(format!("'{name}' changed from {} to {}", before.kind, new_declaration.kind));
@@ -229,9 +229,8 @@ pub(super) fn changed_footprints(
     allowances: &mut Allowances,
 ) -> Vec<Finding> {
     let mut groups: BTreeMap<_, BTreeMap<&Location, &Finding>> = BTreeMap::new();
-    for change in
-        comparison.footprints.changes.iter().flatten().filter(|change| !allowances.suppress(&change.finding, None))
-    {
+    let changes = comparison.footprints.changes.iter().flatten();
+    for change in changes.filter(|change| !allowances.suppress(&change.finding, None)) {
         let location = &change.finding.location;
         groups.entry((&location.path, &change.difference)).or_default().entry(location).or_insert(&change.finding);
     }

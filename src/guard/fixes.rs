@@ -1,9 +1,9 @@
 //! Finds the specification comments that a change of array dimensions makes out of date, and computes their new text.
 //!
 //! The declaration of a region variable is rewritten if all arrays that depend on it changed in the same way
-//! ([`region_updates`]) and all specifications hold afterwards. Any other specification whose uses are up to date is replaced
-//! by the inferred specification, as `check` would do. Comments on code from an included file or a macro are reported
-//! but not edited.
+//! ([`region_updates`]) and all specifications hold afterwards. Any other specification whose uses are up to date is
+//! replaced by the inferred specification, as `check` would do. Comments on code from an included file or a macro are
+//! reported but not edited.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -48,31 +48,21 @@ impl CommentChecker<'_> {
         let mut files = self.collect_comments(&session, &self.files_with_listed_uses(new_snapshot, comparison));
         let listed_count = files.len();
         self.add_files_sharing_regions(&mut files, &outcomes);
-        let renewals = self.driver.install(|| region_updates(&files, &outcomes));
-        let (verified_renewals, rejected_renewals) = self.partition_verified(&files, renewals);
-        let renewed: FxHashSet<(usize, usize)> =
-            verified_renewals.iter().flat_map(|renewal| &renewal.comments).copied().collect();
-        let mut findings: Vec<Finding> = verified_renewals.iter().flat_map(update_findings).collect();
-        findings.extend(rejected_renewals.iter().flat_map(vanishing_region_findings));
+        let updates = self.driver.install(|| region_updates(&files, &outcomes));
+        let (verified, rejected) = self.partition_verified(&files, updates);
+        let updated: FxHashSet<(usize, usize)> = verified.iter().flat_map(|update| &update.comments).copied().collect();
+        let mut findings: Vec<Finding> = verified.iter().flat_map(update_findings).collect();
+        findings.extend(rejected.iter().flat_map(vanishing_region_findings));
         let file_findings = |&(number, file): &(usize, &FileComments)| {
-            let is_renewed = |comment: usize| renewed.contains(&(number, comment));
-            replacement_findings(&session, file, &outcomes, &is_renewed)
+            let is_updated = |comment: usize| updated.contains(&(number, comment));
+            replacement_findings(&session, file, &outcomes, &is_updated)
         };
         let numbered: Vec<(usize, &FileComments)> = files[..listed_count].iter().enumerate().collect();
         findings.extend(self.driver.map(&numbered, file_findings).into_iter().flatten());
         // Report a comment once even if several files include it.
-        findings.sort_by(|left, right| {
-            (&left.location, &left.message, inferred_specifications(left), left.fix.is_none()).cmp(&(
-                &right.location,
-                &right.message,
-                inferred_specifications(right),
-                right.fix.is_none(),
-            ))
-        });
-        findings.dedup_by(|left, right| {
-            (&left.location, &left.message, inferred_specifications(left))
-                == (&right.location, &right.message, inferred_specifications(right))
-        });
+        findings
+            .sort_by(|left, right| (identity(left), left.fix.is_none()).cmp(&(identity(right), right.fix.is_none())));
+        findings.dedup_by(|left, right| identity(left) == identity(right));
         findings
     }
 
@@ -92,10 +82,9 @@ impl CommentChecker<'_> {
     fn collect_comments(&self, session: &Session<'_, Check>, paths: &[PathBuf]) -> Vec<FileComments> {
         let file_comments = |path: &PathBuf| {
             let view = session.project().read(path).ok()?;
-            let comments = session.query(|check, context| {
+            Some(session.query(|check, context| {
                 check.with_check_input(&view, context, |input, solver| FileComments::new(input, solver))
-            });
-            Some(comments)
+            }))
         };
         self.driver.map(paths, file_comments).into_iter().flatten().collect()
     }
@@ -144,18 +133,17 @@ impl CommentChecker<'_> {
     fn partition_verified(
         &self,
         files: &[FileComments],
-        renewals: Vec<RegionUpdate>,
+        updates: Vec<RegionUpdate>,
     ) -> (Vec<RegionUpdate>, Vec<RegionUpdate>) {
-        let (possible, impossible_renewals): (Vec<RegionUpdate>, Vec<RegionUpdate>) =
-            renewals.into_iter().partition(|renewal| {
-                renewal.vanishing_variables.is_empty()
-                    && renewal.comment_updates.iter().all(|text| text.location.lines.is_some())
-            });
+        let (possible, impossible): (Vec<_>, Vec<_>) = updates.into_iter().partition(|update| {
+            update.vanishing_variables.is_empty()
+                && update.comment_updates.iter().all(|text| text.location.lines.is_some())
+        });
         if possible.is_empty() {
-            return (possible, impossible_renewals);
+            return (possible, impossible);
         }
         let mut changes: FxHashMap<&Path, Vec<LineChange>> = FxHashMap::default();
-        for text in possible.iter().flat_map(|renewal| &renewal.comment_updates) {
+        for text in possible.iter().flat_map(|update| &update.comment_updates) {
             if let Some(lines) = &text.location.lines {
                 changes.entry(&lines.path).or_default().push(lines.replacement(std::slice::from_ref(&text.text)));
             }
@@ -164,13 +152,8 @@ impl CommentChecker<'_> {
         let changed: FxHashMap<PathBuf, Vec<u8>> = changes
             .into_iter()
             .filter_map(|(path, changes)| {
-                Some((
-                    path.to_path_buf(),
-                    edit::apply_changes(
-                        &options.files.read(path).ok()?,
-                        &edit::sorted_without_conflicts(changes.iter()),
-                    ),
-                ))
+                let bytes = options.files.read(path).ok()?;
+                Some((path.to_path_buf(), edit::apply_changes(&bytes, &edit::sorted_without_conflicts(changes.iter()))))
             })
             .collect();
         let edited = options.files.clone().with_overlay(move |path| changed.get(path).cloned());
@@ -179,7 +162,7 @@ impl CommentChecker<'_> {
         let project = self.driver.build_project(&paths, &paths, options, OtherFiles::Never, None, || {});
         let session = Session::new(&project, self.options.clone());
         let affected_files: FxHashSet<usize> =
-            possible.iter().flat_map(|renewal| &renewal.comments).map(|(file, _)| *file).collect();
+            possible.iter().flat_map(|update| &update.comments).map(|(file, _)| *file).collect();
         let paths: Vec<PathBuf> = affected_files.iter().map(|&file| files[file].path.clone()).collect();
         let after: FxHashMap<PathBuf, FileComments> =
             self.collect_comments(&session, &paths).into_iter().map(|file| (file.path.clone(), file)).collect();
@@ -188,9 +171,9 @@ impl CommentChecker<'_> {
                 after.get(&files[*file].path).filter(|after| after.comments.len() == files[*file].comments.len());
             after.is_some_and(|after| after.comments[*comment].claims.iter().all(|claim| claim.holds))
         };
-        let (verified_renewals, failed): (Vec<RegionUpdate>, Vec<RegionUpdate>) =
-            possible.into_iter().partition(|renewal| renewal.comments.iter().all(comment_holds));
-        (verified_renewals, impossible_renewals.into_iter().chain(failed).collect())
+        let (verified, failed): (Vec<_>, Vec<_>) =
+            possible.into_iter().partition(|update| update.comments.iter().all(comment_holds));
+        (verified, impossible.into_iter().chain(failed).collect())
     }
 }
 
@@ -199,9 +182,9 @@ const NOT_EDITABLE: &str =
 
 /// Returns the findings for the comments that must be updated together with a region variable. If any of these comments
 /// cannot be edited, no finding gets a fix.
-fn update_findings(renewal: &RegionUpdate) -> Vec<Finding> {
+fn update_findings(update: &RegionUpdate) -> Vec<Finding> {
     let is_editable = |text: &CommentUpdate| text.location.is_editable;
-    let is_edited = renewal.comment_updates.iter().all(is_editable);
+    let is_edited = update.comment_updates.iter().all(is_editable);
     let finding_for = |text: &CommentUpdate| {
         let message = match &text.declared_variable {
             Some(name) => format!(
@@ -224,20 +207,20 @@ fn update_findings(renewal: &RegionUpdate) -> Vec<Finding> {
         stale.notes.push(Note::Inferred(text.text.clone()));
         stale
     };
-    renewal.comment_updates.iter().map(finding_for).collect()
+    update.comment_updates.iter().map(finding_for).collect()
 }
 
 /// Returns the findings for region variables that would have no constraint left after an update.
-fn vanishing_region_findings(renewal: &RegionUpdate) -> Vec<Finding> {
-    let stale = |(comment_place, name): &(CommentLocation, String)| {
+fn vanishing_region_findings(update: &RegionUpdate) -> Vec<Finding> {
+    let stale = |(comment, name): &(CommentLocation, String)| {
         let message = format!("Region variable '{name}' describes only the dimension that was removed");
-        let mut stale = Finding::new(&SPECIFICATION_OUT_OF_DATE, comment_place.location.clone(), message);
+        let mut stale = Finding::new(&SPECIFICATION_OUT_OF_DATE, comment.location.clone(), message);
         stale.add_remark(
             "The fix keeps this declaration, but replaces each use of the variable with the inferred region",
         );
         stale
     };
-    renewal.vanishing_variables.iter().map(stale).collect()
+    update.vanishing_variables.iter().map(stale).collect()
 }
 
 const OUT_OF_DATE_MESSAGE: &str = "The specification is out of date: the array and its uses have a new layout";
@@ -247,12 +230,12 @@ fn replacement_findings(
     session: &Session<'_, Check>,
     file: &FileComments,
     outcomes: &UseOutcomes<'_>,
-    is_renewed: &dyn Fn(usize) -> bool,
+    is_updated: &dyn Fn(usize) -> bool,
 ) -> Vec<Finding> {
     let mut old: FxHashSet<(&Path, LineColumn, &str)> = FxHashSet::default();
     for (number, comment) in file.comments.iter().enumerate() {
         for claim in comment.claims.iter().filter(|claim| outcomes.is_out_of_date(comment, claim)) {
-            if let Some(read) = claim.read.as_ref().filter(|_| !is_renewed(number)) {
+            if let Some(read) = claim.read.as_ref().filter(|_| !is_updated(number)) {
                 old.insert((&read.root_location.path, read.root_location.start, &read.name));
             }
         }
@@ -281,14 +264,15 @@ fn is_code_mismatch(finding: &Finding) -> bool {
     mismatch_rules.iter().any(|rule| rule.code == finding.rule.code)
 }
 
-fn inferred_specifications(finding: &Finding) -> Vec<&str> {
-    finding.inferred_specifications().collect()
+/// Returns the fields in which two reports of the same comment agree.
+fn identity(finding: &Finding) -> (&Location, &str, Vec<&str>) {
+    (&finding.location, &finding.message, finding.inferred_specifications().collect())
 }
 
 fn out_of_date_finding(finding: &Finding) -> Finding {
     let mut stale = Finding::new(&SPECIFICATION_OUT_OF_DATE, finding.location.clone(), OUT_OF_DATE_MESSAGE);
     stale.marks = finding.marks.iter().filter(|mark| !mark.is_primary).cloned().collect();
-    let inferred = inferred_specifications(finding);
+    let inferred: Vec<&str> = finding.inferred_specifications().collect();
     stale.fix.clone_from(&finding.fix);
     if inferred.is_empty() {
         stale.add_remark("No automatic fix: no specification can describe the new reads");

@@ -6,7 +6,7 @@
 
 use camfort_source::limits;
 
-use super::affine::{SymbolicSubscript, TextualSum};
+use super::affine::SymbolicSubscript;
 
 /// The highest array rank for which every permutation of the dimensions is tried. For higher ranks, only
 /// order-preserving mappings and single swaps are tried.
@@ -46,9 +46,7 @@ impl LayoutChange {
 
     /// Returns whether every subscript keeps its meaning.
     pub fn is_identity(&self) -> bool {
-        self.rank() == self.old_rank
-            && self.old_dimensions.iter().enumerate().all(|(dimension, from)| *from == Some(dimension))
-            && self.shift.iter().chain(&self.growth).all(|&number| number == 0)
+        !self.moves_dimensions() && self.shift.iter().chain(&self.growth).all(|&number| number == 0)
     }
 
     /// Returns whether the rank or the order of the dimensions changed.
@@ -92,22 +90,16 @@ impl LayoutChange {
         }
         words.extend(self.added_dimensions().iter().map(|new| format!("dimension {} is new", new + 1)));
         words.extend(self.dropped_dimensions().iter().map(|old| format!("dimension {} was removed", old + 1)));
-        let retained_dimensions = self.common_dimensions();
-        let moved_dimensions: Vec<&(usize, usize)> =
-            retained_dimensions.iter().filter(|(old, new)| old != new).collect();
-        if let (true, [(old, new), _]) = (self.rank() == self.old_rank, moved_dimensions.as_slice()) {
+        let common = self.common_dimensions();
+        let moved: Vec<&(usize, usize)> = common.iter().filter(|(old, new)| old != new).collect();
+        if let (true, [(old, new), _]) = (self.rank() == self.old_rank, moved.as_slice()) {
             words.push(format!("dimensions {} and {} were swapped", old.min(new) + 1, old.max(new) + 1));
-        } else if !retained_dimensions.is_sorted() {
-            let moved_dimensions = retained_dimensions.iter().filter(|(old, new)| old != new);
-            words.extend(moved_dimensions.map(|(old, new)| format!("dimension {} was dimension {}", new + 1, old + 1)));
+        } else if !common.is_sorted() {
+            words.extend(moved.iter().map(|(old, new)| format!("dimension {} was dimension {}", new + 1, old + 1)));
         }
         for (new, &shift) in self.shift.iter().enumerate().filter(|(_, shift)| **shift != 0) {
-            words.push(format!(
-                "indices of dimension {} are {} by {}",
-                new + 1,
-                shift_direction(shift),
-                shift.unsigned_abs()
-            ));
+            let direction = if shift < 0 { "lower" } else { "higher" };
+            words.push(format!("indices of dimension {} are {direction} by {}", new + 1, shift.unsigned_abs()));
         }
         for (new, &growth) in self.growth.iter().enumerate().filter(|(_, growth)| **growth != 0) {
             let word = if growth > 0 { "more" } else { "fewer" };
@@ -116,10 +108,6 @@ impl LayoutChange {
         }
         words.join(", ")
     }
-}
-
-fn shift_direction(shift: i64) -> &'static str {
-    if shift < 0 { "lower" } else { "higher" }
 }
 
 /// Returns the most likely mapping between the old and new dimensions of an array. `votes` counts the uses that agree
@@ -133,10 +121,7 @@ pub(super) fn deduce_layout(
     mappings.push(mapping_by_extents(old, new));
     let candidates = mappings.into_iter().map(|from| {
         let per_dimension = |number: &dyn Fn(&SymbolicSubscript, &SymbolicSubscript) -> i64| -> Vec<i64> {
-            from.iter()
-                .enumerate()
-                .map(|(dimension, from)| from.map_or(0, |from| number(&old[from], &new[dimension])))
-                .collect()
+            from.iter().zip(new).map(|(from, new)| from.map_or(0, |from| number(&old[from], new))).collect()
         };
         LayoutChange {
             shift: per_dimension(&index_shift),
@@ -147,28 +132,17 @@ pub(super) fn deduce_layout(
         }
     });
     let extents = |layout: &LayoutChange| {
-        let keeps_extent = |(dimension, from): (usize, &Option<usize>)| {
-            from.is_some_and(|from| has_same_extent(&old[from], &new[dimension]))
-        };
-        layout.old_dimensions.iter().enumerate().filter(|pair| keeps_extent((pair.0, pair.1))).count()
+        layout.common_dimensions().iter().filter(|&&(from, to)| has_same_extent(&old[from], &new[to])).count()
     };
     let disorder = |layout: &LayoutChange| {
-        let old_dimensions: Vec<usize> = layout.old_dimensions.iter().filter_map(|from| *from).collect();
-        let inversions: usize = (0..old_dimensions.len())
-            .map(|position| {
-                old_dimensions[position..]
-                    .iter()
-                    .filter(|&&later_dimension| later_dimension < old_dimensions[position])
-                    .count()
-            })
-            .sum();
+        let order: Vec<usize> = layout.old_dimensions.iter().flatten().copied().collect();
+        let inversions_at =
+            |position: usize| order[position..].iter().filter(|&&later| later < order[position]).count();
+        let inversions: usize = (0..order.len()).map(inversions_at).sum();
         // In a tie, prefer the layout whose new dimension is the last.
         let distance_from_end: usize = layout.added_dimensions().iter().map(|&new| layout.rank() - new).sum();
-        (
-            inversions,
-            distance_from_end,
-            layout.dropped_dimensions().iter().map(|&old| layout.old_rank - old).sum::<usize>(),
-        )
+        let dropped_from_end: usize = layout.dropped_dimensions().iter().map(|&old| layout.old_rank - old).sum();
+        (inversions, distance_from_end, dropped_from_end)
     };
     let best = candidates.max_by_key(|layout| (extents(layout), votes(layout), std::cmp::Reverse(disorder(layout))));
     let unknown = || LayoutChange {
@@ -179,14 +153,9 @@ pub(super) fn deduce_layout(
     };
     let mut best = best.unwrap_or_else(unknown);
     // Where the bounds are not written, they contradict nothing.
-    let is_plausible = |(dimension, from): (usize, &Option<usize>)| match from {
-        Some(from) => {
-            let is_open = old[*from].upper().is_none() || new[dimension].upper().is_none();
-            is_open || has_same_extent(&old[*from], &new[dimension])
-        }
-        None => true,
-    };
-    let is_likely = best.old_dimensions.iter().enumerate().all(is_plausible);
+    let is_likely = best.common_dimensions().into_iter().all(|(from, to)| {
+        old[from].upper().is_none() || new[to].upper().is_none() || has_same_extent(&old[from], &new[to])
+    });
     best.is_known &= old.len() == new.len() || is_likely || votes(&best) > 0;
     best
 }
@@ -194,22 +163,19 @@ pub(super) fn deduce_layout(
 /// Returns the possible mappings between old and new dimensions, given both ranks. Every dimension of the version with
 /// the lower rank has a counterpart in the other version.
 fn candidate_mappings(old: usize, new: usize) -> Vec<Vec<Option<usize>>> {
-    let lower_rank = old.min(new);
-    if old.max(new) <= MAX_PERMUTED_RANK {
-        let mut mappings = Vec::new();
-        complete_mappings(&mut vec![None; new], 0, lower_rank, old, true, &mut mappings);
-        return mappings;
-    }
-    let mut in_order = Vec::new();
-    complete_mappings(&mut vec![None; new], 0, lower_rank, old, false, &mut in_order);
+    let in_any_order = old.max(new) <= MAX_PERMUTED_RANK;
+    let mut mappings = Vec::new();
+    complete_mappings(&mut vec![None; new], 0, old.min(new), old, in_any_order, &mut mappings);
     // Swaps are tried only if the rank is unchanged.
-    let mut mappings = in_order.clone();
-    for first in 0..new {
-        for second in first + 1..new {
-            if let ([from], true) = (in_order.as_slice(), old == new) {
-                let mut exchanged = from.clone();
-                exchanged.swap(first, second);
-                mappings.push(exchanged);
+    if !in_any_order
+        && old == new
+        && let [in_order] = mappings.clone().as_slice()
+    {
+        for first in 0..new {
+            for second in first + 1..new {
+                let mut swapped = in_order.clone();
+                swapped.swap(first, second);
+                mappings.push(swapped);
             }
         }
     }
@@ -232,8 +198,8 @@ fn mapping_by_extents(old: &[SymbolicSubscript], new: &[SymbolicSubscript]) -> V
     from
 }
 
-/// Appends to `mappings` every way to complete the mapping `from`, by placing `left` more old dimensions at positions from
-/// `position` onward.
+/// Appends to `mappings` every way to complete the mapping `from`, by placing `left` more old dimensions at positions
+/// from `position` onward.
 fn complete_mappings(
     from: &mut Vec<Option<usize>>,
     position: usize,
@@ -284,16 +250,6 @@ fn growth(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i64 {
 
 /// Returns whether two dimensions have the same extent, judging by the text of their bounds.
 pub(super) fn has_same_extent(old: &SymbolicSubscript, new: &SymbolicSubscript) -> bool {
-    match (old.upper(), new.upper()) {
-        (Some(before), Some(new_upper)) => {
-            let before = bound_difference(&old.lower(), before);
-            before.is_some() && before == bound_difference(&new.lower(), new_upper)
-        }
-        _ => false,
-    }
-}
-
-/// Returns `upper - lower`, which is the extent minus one, or `None` on overflow.
-fn bound_difference(lower: &TextualSum, upper: &TextualSum) -> Option<TextualSum> {
-    upper.clone().checked_add_multiple(lower, -1)
+    let length = |bounds: &SymbolicSubscript| bounds.upper()?.clone().checked_add_multiple(&bounds.lower(), -1);
+    length(old).is_some_and(|old_length| Some(old_length) == length(new))
 }

@@ -10,8 +10,9 @@
 //!   the change of the array and of the enclosing loops. It is *stale* if it is unchanged but should have changed. It
 //!   *changed unexpectedly* if the layout does not explain its change.
 //!
-//! Entry point: [`compare_versions`]; result: [`GuardOutcome`]. Subscripts are first compared as sums with a constant. If they
-//! were rewritten, the inferred specifications decide. The specifications also reveal changes outside the subscripts.
+//! Entry point: [`compare_versions`]; result: [`GuardOutcome`]. Subscripts are first compared as sums with a constant.
+//! If they were rewritten, the inferred specifications decide. The specifications also reveal changes outside the
+//! subscripts.
 //!
 //! Because a subscript is a sum, the effect of a layout change on it can be computed arithmetically. This also works
 //! where there are no specifications: outside loops, in input and output, and in arguments.

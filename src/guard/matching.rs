@@ -68,11 +68,9 @@ impl UnitMatching<'_> {
         let old_by_key = by_key(self.old, &self.old_unmatched);
         let new_by_key = by_key(self.new, &self.new_unmatched);
         for (key, old_indices) in old_by_key {
-            let Some(new_indices) = new_by_key.get(&key).filter(|new_indices| new_indices.len() == old_indices.len())
-            else {
-                continue;
-            };
-            old_indices.iter().zip(new_indices).for_each(|(&old, &new)| self.pair(old, new));
+            if let Some(new_indices) = new_by_key.get(&key).filter(|indices| indices.len() == old_indices.len()) {
+                old_indices.iter().zip(new_indices).for_each(|(&old, &new)| self.pair(old, new));
+            }
         }
     }
 
@@ -161,24 +159,16 @@ enum AlignmentLevel {
 }
 
 /// Returns the indices of the matching statements of two units as (old, new), in the order of the new statements. The
-/// tokens are statement hashes, which are equal if every array use was updated correctly. `names` lists the renamed
-/// arrays.
+/// tokens are statement hashes, which are equal if every array use was updated correctly. `renamings` maps old
+/// array names to new ones.
 pub(super) fn match_statements(
     (old, old_tokens): (&[StatementSnapshot], &[u64]),
     (new, new_tokens): (&[StatementSnapshot], &[u64]),
-    names: &FxHashMap<String, String>,
+    renamings: &FxHashMap<String, String>,
 ) -> Vec<(usize, usize)> {
     let tokens = (old_tokens, new_tokens);
-    let (pairs, old_left, new_left) = (Vec::new(), Vec::new(), Vec::new());
-    let mut matching = StatementMatching {
-        old,
-        new,
-        tokens,
-        renamings: names,
-        pairs,
-        old_unmatched: old_left,
-        new_unmatched: new_left,
-    };
+    let (pairs, old_unmatched, new_unmatched) = (Vec::new(), Vec::new(), Vec::new());
+    let mut matching = StatementMatching { old, new, tokens, renamings, pairs, old_unmatched, new_unmatched };
     matching.align(AlignmentLevel::Token, 0..old.len(), 0..new.len());
     matching.pair_unmatched(|statement, _| statement.hash);
     matching.pair_unmatched(|statement, names| {
@@ -195,10 +185,7 @@ impl<'s> StatementMatching<'s> {
     /// strict levels.
     fn align(&mut self, level: AlignmentLevel, old_range: Range<usize>, new_range: Range<usize>) {
         let no_names = FxHashMap::default();
-        let keys = |statements: &[StatementSnapshot],
-                    tokens: &[u64],
-                    range: &Range<usize>,
-                    names: &FxHashMap<String, String>| {
+        let keys = |statements: &[StatementSnapshot], tokens: &[u64], range: &Range<usize>, names: &FxHashMap<_, _>| {
             let key = |index: usize| match level {
                 AlignmentLevel::Token => tokens[index],
                 AlignmentLevel::Text => statements[index].hash,

@@ -61,14 +61,14 @@ impl<'c> UseOutcomes<'c> {
     pub fn new(comparison: &'c ProgramComparison) -> Self {
         let mut outcomes = UseOutcomes { statements: FxHashMap::default(), references: FxHashMap::default() };
         for array in &comparison.arrays {
-            let shift = array.layout.shift.iter().any(|&shift| shift != 0);
+            let has_shift = array.layout.shifts_indices();
             for array_use in &array.uses {
                 let outcome = outcomes
                     .statements
                     .entry(position(&array_use.statement_location.location()))
                     .or_insert(StatementOutcome { is_up_to_date: true, has_shift: false });
                 outcome.is_up_to_date &= array_use.class == UseClass::UpToDate;
-                outcome.has_shift |= shift;
+                outcome.has_shift |= has_shift;
                 outcomes.references.insert(position(&array_use.location.location()), &array.layout);
             }
         }
@@ -98,7 +98,7 @@ impl<'c> UseOutcomes<'c> {
     pub fn is_out_of_date(&self, comment: &SpecificationComment, claim: &CommentClaim) -> bool {
         let Some(read) = claim.read.as_ref().filter(|_| !claim.holds) else { return false };
         match self.read_change(read) {
-            ReadChange::UpToDate { layout, has_shift: shift } => matched_before_change(comment, read, &layout, shift),
+            ReadChange::UpToDate { layout, has_shift } => matched_before_change(comment, read, &layout, has_shift),
             ReadChange::Unaffected | ReadChange::NotUpToDate => false,
         }
     }
@@ -110,7 +110,7 @@ fn matched_before_change(
     comment: &SpecificationComment,
     read: &ArrayReads,
     layout: &LayoutChange,
-    shift: bool,
+    has_shift: bool,
 ) -> bool {
     let specification = &comment.specification;
     let has_layout_rank = read.offsets.iter().all(|offsets| offsets.len() == layout.rank());
@@ -126,14 +126,14 @@ fn matched_before_change(
     if meaning.schemes().iter().any(is_beyond) {
         return false;
     }
-    let retained_dimensions = layout.common_dimensions();
-    let old: Vec<(usize, i64)> = retained_dimensions.iter().map(|&(old, _)| (old, 0)).collect();
-    let new: Vec<(usize, i64)> = retained_dimensions.iter().map(|&(_, new)| (new, 0)).collect();
+    let common = layout.common_dimensions();
+    let old: Vec<(usize, i64)> = common.iter().map(|&(old, _)| (old, 0)).collect();
+    let new: Vec<(usize, i64)> = common.iter().map(|&(_, new)| (new, 0)).collect();
     let reads = UnionNormalForm::new(layout.rank(), read.offsets.iter().map(subscript_scheme)).to_index();
     let (Some(mut claimed), Some(code)) = (project_region(&meaning, &old), project_region(&reads, &new)) else {
         return false;
     };
-    if shift {
+    if has_shift {
         // A bound cannot be shifted, because it depends on the origin.
         if specification.approximation != Approximation::Exact {
             return true;
@@ -144,15 +144,12 @@ fn matched_before_change(
                 .zip(lowest_offset(&claimed, dimension))
                 .map_or(0, |(code_offset, claimed_offset)| code_offset.saturating_sub(claimed_offset))
         };
-        let moves: Vec<(usize, i64)> =
-            (0..retained_dimensions.len()).map(|dimension| (dimension, shift_in(dimension))).collect();
+        let moves: Vec<(usize, i64)> = (0..common.len()).map(|dimension| (dimension, shift_in(dimension))).collect();
         let Some(shifted_claim) = project_region(&claimed, &moves) else { return false };
         claimed = shifted_claim;
     }
     let is_inside = |inner: &UnionNormalForm<IntegerSet>, outer: &UnionNormalForm<IntegerSet>| {
-        inner
-            .find_uncovered(outer, &mut Budget::new(MAX_STEPS))
-            .map_or(true, |uncovered_point| uncovered_point.is_none())
+        inner.find_uncovered(outer, &mut Budget::new(MAX_STEPS)).map_or(true, |point| point.is_none())
     };
     let is_lower = specification.approximation == Approximation::AtMost || is_inside(&claimed, &code);
     let is_upper = specification.approximation == Approximation::AtLeast || is_inside(&code, &claimed);

@@ -36,23 +36,15 @@ pub fn compare_versions(
     options: CheckOptions,
 ) -> GuardOutcome {
     let comparison = driver.install(|| compare(&mut sides.old.snapshot, &mut sides.new.snapshot));
-    let mut comments = CommentChecker { driver, program, options }.out_of_date_findings(
-        &sides.project,
-        &sides.new.snapshot,
-        &comparison,
-    );
+    let checker = CommentChecker { driver, program, options };
+    let mut comments = checker.out_of_date_findings(&sides.project, &sides.new.snapshot, &comparison);
     for mark in comments.iter_mut().flat_map(|finding| &mut finding.marks) {
         mark.label = sides.speller().respell_sentence(&mark.label, &mark.location);
     }
     let speller = Speller { new: &sides.new.spellings, old: &sides.old.spellings };
     let mut groups = findings_by_array(&comparison, speller);
-    repair::suggest_replacements(
-        driver,
-        &sides.project,
-        &comparison,
-        speller,
-        groups.iter_mut().flat_map(|group| &mut group.uses),
-    );
+    let use_findings = groups.iter_mut().flat_map(|group| &mut group.uses);
+    repair::suggest_replacements(driver, &sides.project, &comparison, speller, use_findings);
     let allowances = &mut sides.new.allowances;
     comments.retain(|finding| !allowances.suppress(finding, None));
     let groups = groups.into_iter().map(|group| group.without_suppressed(allowances)).collect();

@@ -59,11 +59,6 @@ pub(super) fn record_units(tree: &Tree, resolved: &Resolved, inference: &Inferen
     units.into_iter().collect()
 }
 
-/// Returns the paths of a file and of its included files, each with the base offset of its text.
-fn paths_by_offset(tree: &Tree) -> Vec<(u32, Arc<PathBuf>)> {
-    tree.source.texts.all().iter().map(|text| (text.base, Arc::new(text.path.clone()))).collect()
-}
-
 fn dummies(tree: &Tree, unit: UnitId) -> Vec<String> {
     let Some(subprogram) = tree.subprogram(unit) else { return Vec::new() };
     let name = |dummy: &DummyArgument| match dummy {
@@ -93,6 +88,7 @@ pub(super) struct FileRecorder<'t> {
     pub tree: &'t Tree,
     pub resolved: &'t Resolved,
     common_blocks: FxHashMap<(UnitId, Name), String>,
+    /// The paths of the file and of its included files, each with the base offset of its text.
     paths: Vec<(u32, Arc<PathBuf>)>,
     /// The interned strings of all array uses in the file.
     pub texts: Interner<str>,
@@ -105,15 +101,8 @@ pub(super) struct FileRecorder<'t> {
 impl<'t> FileRecorder<'t> {
     pub(super) fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
         let (texts, subscripts, bounds) = (Interner::default(), Interner::default(), Interner::default());
-        FileRecorder {
-            tree,
-            resolved,
-            common_blocks: common_blocks(tree),
-            paths: paths_by_offset(tree),
-            texts,
-            subscripts,
-            bounds,
-        }
+        let paths = tree.source.texts.all().iter().map(|text| (text.base, Arc::new(text.path.clone()))).collect();
+        FileRecorder { tree, resolved, common_blocks: common_blocks(tree), paths, texts, subscripts, bounds }
     }
 
     /// Returns whether a statement is part of the definition of a derived type.
@@ -213,13 +202,9 @@ impl<'t> FileRecorder<'t> {
     fn declaration(&self, id: StatementId, entity: &Entity, shape: &ArraySpec) -> Option<ArrayDeclaration> {
         let names = &self.tree.names;
         let name = entity.name.name;
-        let bounds: Vec<SymbolicSubscript> = shape
-            .dimensions
-            .iter()
-            .map(|dimension| SymbolicSubscript::from_dimension(dimension, &|bound| sum_of(bound, names)))
-            .collect();
-        let bounds = self.subscripts.intern(bounds);
-        let provenance = self.provenance(entity.span);
+        let evaluate = |dimension| SymbolicSubscript::from_dimension(dimension, &|bound| sum_of(bound, names));
+        let bounds = self.subscripts.intern(shape.dimensions.iter().map(evaluate).collect::<Vec<_>>());
+        let place = self.provenance(entity.span);
         let scope = self.resolved.scope_of(id);
         if let ScopeKind::Type(construct) = self.resolved.scope_kind(scope) {
             let header = *self.tree.constructs[construct].headers.first()?;
@@ -235,19 +220,14 @@ impl<'t> FileRecorder<'t> {
                 _ => "explicit shape",
             };
             let array = format!("{type_name}%{}", self.text(name));
-            return Some(ArrayDeclaration {
-                array,
-                type_: self.texts.intern(""),
-                kind: self.texts.intern(kind),
-                bounds,
-                place: provenance,
-            });
+            let (type_, kind) = (self.texts.intern(""), self.texts.intern(kind));
+            return Some(ArrayDeclaration { array, type_, kind, bounds, place });
         }
         let symbol_id = self.resolved.symbol_at(id, name)?;
         let symbol = self.resolved.symbol(symbol_id);
         let type_ = symbol.type_.map(|type_| self.type_text(type_)).unwrap_or_default();
         let (type_, kind) = (self.texts.intern(type_), self.texts.intern(declaration_kind(symbol, shape)));
-        Some(ArrayDeclaration { array: self.array_name(symbol_id), type_, kind, bounds, place: provenance })
+        Some(ArrayDeclaration { array: self.array_name(symbol_id), type_, kind, bounds, place })
     }
 
     /// Returns the number of loops around a statement. The header of a loop is outside that loop.
@@ -267,11 +247,11 @@ impl<'t> FileRecorder<'t> {
         let statement = &self.tree.statements[id];
         let mut collector = UseCollector::new(self, id);
         collector.collect_statement(&statement.kind);
-        let UseCollector { uses, loops, masked_spans: masked, .. } = collector;
+        let UseCollector { uses, loops, masked_spans, .. } = collector;
         if uses.is_empty() && loops.is_empty() {
             return None;
         }
-        let text = self.unmasked_text(id, masked);
+        let text = self.unmasked_text(id, masked_spans);
         Some(StatementSnapshot {
             head: self.texts.intern(statement_head(&statement.kind, &self.tree.names)),
             hash: fnv1a(&text) as u64,
@@ -300,14 +280,9 @@ impl<'t> FileRecorder<'t> {
             let before = disjoint.partition_point(|span| span.start <= origin);
             before.checked_sub(1).is_some_and(|last| origin < disjoint[last].end)
         };
-        let mut unmasked_text = Vec::new();
         let (from, to) = (logical.start as usize, logical.end as usize);
-        for (&byte, &origin) in source.cooked[from..to].iter().zip(&source.origins[from..to]) {
-            if !is_masked(origin) {
-                unmasked_text.push(byte);
-            }
-        }
-        unmasked_text
+        let bytes = source.cooked[from..to].iter().zip(&source.origins[from..to]);
+        bytes.filter(|&(_, &origin)| !is_masked(origin)).map(|(&byte, _)| byte).collect()
     }
 }
 

@@ -180,21 +180,27 @@ impl ProgramRecorder<'_> {
 
     /// Records both versions of the files that the change affects. Each file is visited at most three times.
     pub fn record_with_base(&mut self, Versions { old: before, new: now }: &Versions) -> RecordedVersions {
-        let (concern_of, changed_words) = self.file_relevance(before, now);
-        let concern = |file: &SourceFile| concern_of.get(&file.name).copied().unwrap_or(Relevance::IncludesChangedFile);
+        let (relevance_of, changed_words) = self.file_relevance(before, now);
+        let relevance =
+            |file: &SourceFile| relevance_of.get(&file.name).copied().unwrap_or(Relevance::IncludesChangedFile);
         let adapt = |file: &SourceFile, view: &FileView<'_>, units: &mut [UnitSnapshot]| {
             units.iter_mut().for_each(|unit| unit.bound_dummies = footprint::bound_dummies(unit));
-            if concern(file) == Relevance::SharesNames {
+            if relevance(file) == Relevance::SharesNames {
                 retain_affected_uses(units, &changed_words);
             } else {
                 footprint::record_footprints(view, units);
             }
         };
         let compared = |program: &Program| -> Vec<SourceFile> {
-            program.files.iter().filter(|file| concern(file) >= Relevance::SharesNames).cloned().collect()
+            program.files.iter().filter(|file| relevance(file) >= Relevance::SharesNames).cloned().collect()
         };
         let indexed = |program: &Program| -> Vec<PathBuf> {
-            program.files.iter().filter(|file| concern(file) > Relevance::None).map(|file| file.path.clone()).collect()
+            program
+                .files
+                .iter()
+                .filter(|file| relevance(file) > Relevance::None)
+                .map(|file| file.path.clone())
+                .collect()
         };
         let (recorded_now, project) = self.record_files(now, &indexed(now), &compared(now), &adapt);
         let units_now = units_by_key(&recorded_now.snapshot);
@@ -206,7 +212,7 @@ impl ProgramRecorder<'_> {
         drop(units_now);
         let incomplete = before.revision.as_ref().and_then(|revision| revision.check_complete().err());
         recorded_before.failures.extend(incomplete.map(|error| error.to_string()));
-        let unchanged = now.files.iter().filter(|file| concern(file) < Relevance::SharesNames).count();
+        let unchanged = now.files.iter().filter(|file| relevance(file) < Relevance::SharesNames).count();
         RecordedVersions { old: recorded_before, new: recorded_now, project, unaffected_files: unchanged }
     }
 
@@ -228,12 +234,11 @@ impl ProgramRecorder<'_> {
         (self.progress)(new_program.files.len());
         let (mut unchanged, mut unchanged_words, mut changed_words) = (Vec::new(), Vec::new(), Vec::new());
         for (file, (is_unchanged, words)) in new_program.files.iter().zip(scanned_files) {
-            match is_unchanged {
-                true => {
-                    unchanged.push(file);
-                    unchanged_words.push(words);
-                }
-                false => changed_words.push(words),
+            if is_unchanged {
+                unchanged.push(file);
+                unchanged_words.push(words);
+            } else {
+                changed_words.push(words);
             }
         }
         let unchanged_names: FxHashSet<&str> = unchanged.iter().map(|file| file.name.as_str()).collect();
@@ -243,13 +248,12 @@ impl ProgramRecorder<'_> {
         (self.progress)(before.files.len());
         let includes = before.changed_includes(new_program);
         let all_changed_words = FileWords::union(changed_words);
-        let word_concerns = relevance_of_files(&all_changed_words, &unchanged_words).into_iter().zip(&unchanged_words);
-        let unchanged_concerns =
-            word_concerns.map(|(concern, words)| match includes.iter().any(|name| words.contains(name)) {
-                true => Relevance::IncludesChangedFile,
-                false => concern,
-            });
-        (unchanged.iter().map(|file| file.name.clone()).zip(unchanged_concerns).collect(), all_changed_words)
+        let by_words = relevance_of_files(&all_changed_words, &unchanged_words).into_iter().zip(&unchanged_words);
+        let relevances = by_words.map(|(relevance, words)| match includes.iter().any(|name| words.contains(name)) {
+            true => Relevance::IncludesChangedFile,
+            false => relevance,
+        });
+        (unchanged.iter().map(|file| file.name.clone()).zip(relevances).collect(), all_changed_words)
     }
 }
 

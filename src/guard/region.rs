@@ -32,13 +32,9 @@ impl ArraySpecification {
 }
 
 /// Parses the stencil specifications of the array `name`, which has the given rank.
-pub(super) fn parse_array_specification(
-    specifications: &[String],
-    name: &str,
-    rank: usize,
-) -> Option<ArraySpecification> {
-    let mut combined_specification = ArraySpecification { read_once: false, regions: Vec::new(), text: String::new() };
-    for text in specifications {
+pub(super) fn parse_array_specification(texts: &[String], name: &str, rank: usize) -> Option<ArraySpecification> {
+    let mut combined = ArraySpecification { read_once: false, regions: Vec::new(), text: String::new() };
+    for text in texts {
         let Ok(parsed) = parse(text.as_bytes()) else { continue };
         let SpecificationLine::Specification(specification) = parsed.line else { continue };
         if !specification.variables.iter().any(|variable| variable.text.eq_ignore_ascii_case(name)) {
@@ -46,14 +42,14 @@ pub(super) fn parse_array_specification(
         }
         let meanings = RegionEnvironment { regions: &|_| None, constants: &|_| None, default_dimensions: &[] };
         let Ok(meaning) = denote(&specification.region, rank, &meanings) else { continue };
-        match combined_specification.regions.is_empty() {
-            true => combined_specification.read_once = specification.read_once,
-            false => combined_specification.text += " and ",
+        match combined.regions.is_empty() {
+            true => combined.read_once = specification.read_once,
+            false => combined.text += " and ",
         }
-        combined_specification.text += &text_without_names(&specification);
-        combined_specification.regions.push((specification.approximation, to_paper_model(&meaning.union).to_index()));
+        combined.text += &text_without_names(&specification);
+        combined.regions.push((specification.approximation, to_paper_model(&meaning.union).to_index()));
     }
-    (!combined_specification.regions.is_empty()).then_some(combined_specification)
+    (!combined.regions.is_empty()).then_some(combined)
 }
 
 fn text_without_names(specification: &Specification) -> String {
@@ -101,11 +97,10 @@ fn is_transformed(
             return Some(false);
         }
     }
-    let retained_dimensions = layout.common_dimensions();
-    let moves =
-        retained_dimensions.iter().map(|&(old, new)| Some((old, *shift.get(new)?))).collect::<Option<Vec<_>>>()?;
+    let common = layout.common_dimensions();
+    let moves = common.iter().map(|&(old, new)| Some((old, *shift.get(new)?))).collect::<Option<Vec<_>>>()?;
     let expected = project_region(before, &moves)?;
-    let actual = project_region(new_region, &retained_dimensions.iter().map(|&(_, new)| (new, 0)).collect::<Vec<_>>())?;
+    let actual = project_region(new_region, &common.iter().map(|&(_, new)| (new, 0)).collect::<Vec<_>>())?;
     expected.is_same_set(&actual, &mut Budget::new(MAX_STEPS)).ok()
 }
 
@@ -130,6 +125,6 @@ fn shifted_component(component: &Component<IntegerSet>, shift: i64) -> Option<Co
             let ranges = set.ranges().iter().map(|(from, to)| (from.saturating_add(shift), to.saturating_add(shift)));
             Component::Within(IntegerSet::from_ranges(ranges)?)
         }
-        unshifted_component => unshifted_component.clone(),
+        unshifted => unshifted.clone(),
     })
 }

@@ -51,9 +51,7 @@ pub(super) fn suggest_replacements<'f>(
     let file_replacements =
         |path: &&PathBuf| project.read(path).map(|view| replacements(&view, &repairs, speller)).unwrap_or_default();
     let all_replacements: Replacements = driver.map(&paths, file_replacements).into_iter().flatten().collect();
-    for finding in
-        findings.filter(|finding| *finding.rule == STALE_ARRAY_USE && repairs.contains_key(&finding.location))
-    {
+    for finding in findings.filter(|found| *found.rule == STALE_ARRAY_USE && repairs.contains_key(&found.location)) {
         match all_replacements.get(&finding.location).cloned().unwrap_or(Err("the use is in an included file")) {
             Ok(suggestion) => finding.suggestions.push(suggestion),
             Err(obstacle) => finding.add_remark(format!("No automatic fix: {obstacle}")),
@@ -65,23 +63,19 @@ fn replacements(file: &FileView<'_>, repairs: &FxHashMap<Location, &UseRepair>, 
     let mut suggestions = Replacements::default();
     for view in configuration_views(file) {
         let tree = view.tree();
-        for (id, statement) in
-            tree.statements.iter_enumerated().filter(|(_, statement)| view.texts().is_in_root(statement.span))
-        {
+        let own = tree.statements.iter_enumerated().filter(|(_, statement)| view.texts().is_in_root(statement.span));
+        for (id, statement) in own {
             walk_references(&tree.names, &statement.kind, &mut |reference, _| {
                 for (part, list) in reference.parts.iter().filter_map(|part| Some((part, part.lists.first()?))) {
-                    let location = Location::from_span(
-                        view.texts(),
-                        Span::new(reference.parts[0].name.span.start, part_end(part)),
-                    );
+                    let span = Span::new(reference.parts[0].name.span.start, part_end(part));
+                    let location = Location::from_span(view.texts(), span);
                     // An obstacle in any configuration prevails.
                     if let Some(&repair) = repairs.get(&location)
                         && suggestions.get(&location).is_none_or(Result::is_ok)
                     {
-                        suggestions.insert(
-                            location,
-                            repair.clone().and_then(|new| replacement(&view, id, &list.items, &new, speller)),
-                        );
+                        let suggestion =
+                            repair.clone().and_then(|new| replacement(&view, id, &list.items, &new, speller));
+                        suggestions.insert(location, suggestion);
                     }
                 }
             });
@@ -104,11 +98,11 @@ fn replacement(
     let location = Location::from_span(view.texts(), Span::new(first.span.start, last.span.end));
     let text = |span| std::str::from_utf8(view.texts().bytes(span)).map_err(|_| "the subscripts are not valid UTF-8");
     let (mut replacement, mut end) = (String::new(), first.span.start);
-    for (slot, NewSubscript { stale_position: from, shifted_text: shifted }) in old.iter().zip(new) {
+    for (slot, NewSubscript { stale_position, shifted_text }) in old.iter().zip(new) {
         replacement += text(Span::new(end, slot.span.start))?;
-        match shifted {
+        match shifted_text {
             Some(index) => replacement += &speller.respell_name(index, &location),
-            None => replacement += text(old[*from].span)?,
+            None => replacement += text(old[*stale_position].span)?,
         }
         end = slot.span.end;
     }
@@ -128,8 +122,7 @@ fn check_section(
     let rank = |expression| view.names().rank(tree, id, expression);
     let order = new.iter().map(|subscript| subscript.stale_position);
     let spanned = order.clone().filter(|&from| old[from].expression().is_none_or(|index| rank(index) > Some(0)));
-    let is_this_section =
-        |item: &Argument| old.first().is_some_and(|first_subscript| first_subscript.span == item.span);
+    let is_this_section = |item: &Argument| old.first().is_some_and(|first| first.span == item.span);
     let is_fill = assignment_of(&tree.statements[id].kind)
         .is_some_and(|(target, value, _)| rank(value) == Some(0) && target.arguments().any(is_this_section));
     let is_masked = tree.is_masked(id)

@@ -53,11 +53,11 @@ pub struct ComparedUse {
 
 impl ComparedUse {
     /// Creates the report for a declaration that should have been updated but was not.
-    pub(super) fn for_declaration(declared: &ArrayDeclaration, unit: &str, reason: String) -> Self {
+    pub(super) fn for_declaration(declared: &ArrayDeclaration, unit: &str, message: String) -> Self {
         ComparedUse {
             class: UseClass::Stale,
             unit: unit.to_owned(),
-            message: reason,
+            message,
             notes: Vec::new(),
             location: declared.place.clone(),
             wrong_subscripts: Vec::new(),

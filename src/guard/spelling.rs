@@ -59,11 +59,8 @@ impl<'t> Visitor<'t> for SpellingCollector<'t> {
         if let Some(text) = self.tree.written_name(self.statement, identifier) {
             self.latest_spellings.insert((file.base, name), spelling);
             let path = self.paths.entry(file.base).or_insert_with(|| Arc::new(file.path.clone()));
-            self.spellings.push(NameSpelling {
-                text: text.into(),
-                path: Arc::clone(path),
-                start: texts.locate(span).1,
-            });
+            let start = texts.locate(span).1;
+            self.spellings.push(NameSpelling { text: text.into(), path: Arc::clone(path), start });
         }
     }
 
@@ -106,8 +103,8 @@ impl ProgramSpellings {
         ProgramSpellings(spellings)
     }
 
-    /// Returns the last spelling of `name` before the end of `location`. If there is none, returns a later spelling in the
-    /// same file, or else a spelling in another file.
+    /// Returns the last spelling of `name` before the end of `location`. If there is none, returns a later spelling in
+    /// the same file, or else a spelling in another file.
     fn nearest(&self, name: &str, location: &Location) -> Option<&str> {
         let rest = &self.0[self.0.partition_point(|spelling| caseless_order(&spelling.text, name).is_lt())..];
         let spellings = &rest[..rest.partition_point(|spelling| spelling.text.eq_ignore_ascii_case(name))];

@@ -34,8 +34,7 @@ impl<'s> UnitLoops<'s> {
             }
             enclosing_loop
         });
-        let enclosing_loops = enclosing_loops.collect();
-        UnitLoops { unit, innermost_loops: enclosing_loops }
+        UnitLoops { unit, innermost_loops: enclosing_loops.collect() }
     }
 
     /// Returns the loops that enclose a statement and the loops that the statement opens, outermost first.
@@ -83,21 +82,16 @@ impl<'s> ComparedStatement<'_, 's> {
         let mut verdicts = self.verdicts();
         let suspicions = self.compare_specifications(&mut verdicts);
         for (array_use, outcome) in self.statement().uses.iter().zip(verdicts) {
-            let UseVerdict { class, message: reason, wrong_subscripts: subscripts, repair, .. } = outcome;
+            let UseVerdict { class, message, wrong_subscripts, repair, .. } = outcome;
             let is_changed = self.changes.is_changed(&array_use.array);
             if !is_changed && class >= UseClass::NotCompared {
                 continue;
             }
-            let blamed_subscripts = subscripts
-                .into_iter()
-                .filter_map(|(dimension, label)| Some((array_use.places.get(dimension)?.clone(), label)));
-            let blamed_subscripts = blamed_subscripts.collect();
+            let locate = |(dimension, label): (usize, String)| Some((array_use.places.get(dimension)?.clone(), label));
+            let wrong_subscripts = wrong_subscripts.into_iter().filter_map(locate).collect();
             let repair = repair.map(|subscripts| self.repair_obstacle(array_use).map_or(Ok(subscripts), Err));
-            ArrayReport::for_use(arrays, array_use).uses.push(ComparedUse {
-                wrong_subscripts: blamed_subscripts,
-                repair,
-                ..self.compared_use(array_use, class, reason)
-            });
+            let compared = ComparedUse { wrong_subscripts, repair, ..self.compared_use(array_use, class, message) };
+            ArrayReport::for_use(arrays, array_use).uses.push(compared);
         }
         suspicions
     }
@@ -124,18 +118,18 @@ impl<'s> ComparedStatement<'_, 's> {
     fn may_be_adapted(&self, layout: &LayoutChange) -> bool {
         let Some((old_unit, old_position)) = self.old_version else { return true };
         let (old, new) = (self.loops.0.enclosing_loops(old_position), self.loops.1.enclosing_loops(self.index));
-        let LoopChange { renamings: names, shift } = LoopChange::between(&old, &new);
+        let LoopChange { renamings, shift } = LoopChange::between(&old, &new);
         old_unit.statements[old_position].hash != self.statement().hash
-            || !names.is_empty()
+            || !renamings.is_empty()
             || !shift.is_empty()
             || layout.shifts_indices() && new.iter().any(|new_loop| !old.contains(new_loop))
     }
 
-    fn compared_use(&self, array_use: &ArrayUse, class: UseClass, reason: String) -> ComparedUse {
+    fn compared_use(&self, array_use: &ArrayUse, class: UseClass, message: String) -> ComparedUse {
         ComparedUse {
             class,
             unit: self.unit.name.clone(),
-            message: reason,
+            message,
             notes: Vec::new(),
             location: array_use.place.clone(),
             wrong_subscripts: Vec::new(),
@@ -153,11 +147,8 @@ impl<'s> ComparedStatement<'_, 's> {
         let (old_loops, new_loops) =
             (self.loops.0.enclosing_loops(old_position), self.loops.1.enclosing_loops(self.index));
         let loops = LoopChange::between(&old_loops, &new_loops);
-        let pairs: FxHashMap<usize, usize> =
-            matching::match_uses(old, statement, &|array| self.changes.renamings.current_name(array))
-                .into_iter()
-                .map(|(old, new)| (new, old))
-                .collect();
+        let pairs = matching::match_uses(old, statement, &|array| self.changes.renamings.current_name(array));
+        let pairs: FxHashMap<usize, usize> = pairs.into_iter().map(|(old, new)| (new, old)).collect();
         let is_in_subscript =
             |array_use: &&ArrayUse| array_use.role == UseKind::Index && self.changes.is_changed(&array_use.array);
         let in_subscripts: Vec<&str> =
@@ -187,33 +178,17 @@ impl<'s> ComparedStatement<'_, 's> {
             return self.whole_array_verdict(new);
         }
         let layout = self.changes.layout(&new.array, new.subscripts.as_ref().map_or(0, |subscripts| subscripts.len()));
-        let (empty_before, empty_now) = (Vec::new(), Vec::new());
-        let bounds = self.changes.bounds.get(&*new.array);
-        let (before, new_bounds) =
-            bounds.map_or((&empty_before, &empty_now), |(before, new_bounds)| (before, new_bounds));
-        let (loops, in_subscripts) = (context.loop_change, context.arrays_in_subscripts);
-        let pair = UsePair {
-            old,
-            new,
-            layout: &layout,
-            bounds: (before, new_bounds),
-            loop_change: loops,
-            arrays_in_subscripts: in_subscripts,
-        };
-        let mut outcome = pair.verdict();
+        let bounds = self.changes.bounds.get(&*new.array).map(|(old, new)| (old.as_slice(), new.as_slice()));
+        let bounds = bounds.unwrap_or_default();
+        let UseContext { old_loops, new_loops, loop_change, arrays_in_subscripts } = *context;
+        let mut outcome = UsePair { old, new, layout: &layout, bounds, loop_change, arrays_in_subscripts }.verdict();
         if let (Some(old_subscripts), Some(new_subscripts)) = (&old.subscripts, &new.subscripts) {
-            let may_be_rewritten = |dimension: &usize| match layout
-                .old_dimensions
-                .get(*dimension)
-                .copied()
-                .flatten()
-                .and_then(|from| old_subscripts.get(from))
-            {
-                Some(old_subscript) => {
-                    !is_simple_subscript(old_subscript, context.old_loops)
-                        || !is_simple_subscript(&new_subscripts[*dimension], context.new_loops)
-                }
-                None => false,
+            let may_be_rewritten = |&dimension: &usize| {
+                let old_dimension = layout.old_dimensions.get(dimension).copied().flatten();
+                old_dimension.and_then(|from| old_subscripts.get(from)).is_some_and(|old_subscript| {
+                    !is_simple_subscript(old_subscript, old_loops)
+                        || !is_simple_subscript(&new_subscripts[dimension], new_loops)
+                })
             };
             outcome.may_be_rewritten = !outcome.wrong_subscripts.is_empty()
                 && outcome.wrong_subscripts.iter().all(|(dimension, _)| may_be_rewritten(dimension));
@@ -229,10 +204,10 @@ impl<'s> ComparedStatement<'_, 's> {
         }
         let is_passed_on = matches!(new.role, UseKind::Argument(..)) && outcome.class == UseClass::UpToDate;
         // An element or section that is passed by sequence association also passes the following elements.
-        match is_passed_on && self.calls.is_sequence_associated(self.unit, new) {
-            true => self.unchecked_argument_verdict(new),
-            false => outcome,
+        if is_passed_on && self.calls.is_sequence_associated(self.unit, new) {
+            return self.unchecked_argument_verdict(new);
         }
+        outcome
     }
 
     /// Classifies a use that has no old counterpart.
@@ -257,7 +232,7 @@ impl<'s> ComparedStatement<'_, 's> {
             return UseVerdict::up_to_date();
         }
         let name = &new.name;
-        let reason = match &new.role {
+        let message = match &new.role {
             UseKind::InputOutput => {
                 format!("Whole-array I/O of '{name}' now transfers a different number or order of elements")
             }
@@ -268,7 +243,7 @@ impl<'s> ComparedStatement<'_, 's> {
             UseKind::Unparsed => format!("This statement mentions '{name}' but could not be parsed"),
             _ => return UseVerdict::up_to_date(),
         };
-        UseVerdict::new(UseClass::NotCompared, reason)
+        UseVerdict::new(UseClass::NotCompared, message)
     }
 
     /// Classifies an actual argument that cannot be compared with its dummy argument, because the dummy argument is
@@ -282,8 +257,8 @@ impl<'s> ComparedStatement<'_, 's> {
             Some(_) => procedure.to_uppercase(),
             None => format!("'{}'", procedure.trim_start_matches('%')),
         };
-        let reason = format!("'{}' is passed to {name}, which may depend on the old layout", new.text());
-        UseVerdict::new(UseClass::NotCompared, reason)
+        let message = format!("'{}' is passed to {name}, which may depend on the old layout", new.text());
+        UseVerdict::new(UseClass::NotCompared, message)
     }
 
     /// Checks that the operands of an array expression still conform in each dimension. For example, `a = b` no longer
@@ -321,12 +296,12 @@ impl<'s> ComparedStatement<'_, 's> {
                 } else {
                     "dimensions no longer correspond"
                 };
-                let reason = format!(
+                let message = format!(
                     "'{}' and '{}' are combined element by element, but their {mismatch}",
                     uses[*first].text(),
                     uses[*index].text()
                 );
-                verdicts[changed] = UseVerdict::new(UseClass::Stale, reason);
+                verdicts[changed] = UseVerdict::new(UseClass::Stale, message);
             }
         }
     }
@@ -334,10 +309,10 @@ impl<'s> ComparedStatement<'_, 's> {
     /// Returns the change in the dimensions that a section or whole-array reference spans. For example, `a(:,j,:)`
     /// spans dimensions 1 and 3.
     fn elementwise_shape(&self, old: &ArrayUse, new: &ArrayUse) -> Option<ElementwiseShape> {
-        let rank = new
-            .subscripts
-            .as_ref()
-            .map_or_else(|| self.changes.ranks(&new.array).map(|ranks| ranks.1), |subscripts| Some(subscripts.len()))?;
+        let rank = match &new.subscripts {
+            Some(subscripts) => subscripts.len(),
+            None => self.changes.ranks(&new.array)?.1,
+        };
         let layout = self.changes.layout(&new.array, rank);
         let runs = |array_use: &ArrayUse, rank: usize| -> Vec<usize> {
             let is_section = |dimension: &usize| match &array_use.subscripts {
@@ -354,12 +329,12 @@ impl<'s> ComparedStatement<'_, 's> {
         let growth_in = |dimension: usize| {
             layout.growth.get(dimension).copied().filter(|_| is_whole_dimension(dimension)).unwrap_or(0)
         };
-        let growths = runs(new, rank).into_iter().map(growth_in).collect();
+        let growth = runs(new, rank).into_iter().map(growth_in).collect();
         let old_positions = runs(new, rank).into_iter().map(|dimension| {
             let old_dimension = layout.old_dimensions.get(dimension).copied().flatten()?;
             before.iter().position(|&dimension| dimension == old_dimension)
         });
-        Some(ElementwiseShape { old_positions: old_positions.collect(), growth: growths, old_rank: before.len() })
+        Some(ElementwiseShape { old_positions: old_positions.collect(), growth, old_rank: before.len() })
     }
 
     /// Compares the old and new stencil specifications of the statement. The comparison determines the verdict for
@@ -377,16 +352,14 @@ impl<'s> ComparedStatement<'_, 's> {
             arrays.entry(&*array_use.array).or_default().push(index);
         }
         for (array, uses) in arrays {
-            let Some((before, new_specification, layout, shift)) = self.specification_pair(old, new, array, &uses)
-            else {
+            let Some((before, after, layout, shift)) = self.specification_pair(old, new, array, &uses) else {
                 continue;
             };
-            match region::matches_layout_change(&before, &new_specification, &layout, &shift) {
+            match region::matches_layout_change(&before, &after, &layout, &shift) {
                 Some(true) if left_follows => {
                     for index in uses {
                         // An absolute index leaves no trace in a specification.
-                        let is_relative =
-                            |(dimension, _): &(usize, String)| new_specification.is_constrained(*dimension);
+                        let is_relative = |(dimension, _): &(usize, String)| after.is_constrained(*dimension);
                         if verdicts[index].may_be_rewritten && verdicts[index].wrong_subscripts.iter().all(is_relative)
                         {
                             verdicts[index] = UseVerdict::up_to_date();
@@ -394,7 +367,7 @@ impl<'s> ComparedStatement<'_, 's> {
                     }
                 }
                 Some(false) if all_follow => {
-                    suspicions.push(self.suspect_array(&new.uses[uses[0]], &before, &new_specification, &layout));
+                    suspicions.push(self.suspect_array(&new.uses[uses[0]], &before, &after, &layout));
                 }
                 _ => {}
             }
@@ -409,31 +382,26 @@ impl<'s> ComparedStatement<'_, 's> {
         &self,
         array_use: &ArrayUse,
         before: &ArraySpecification,
-        new_specification: &ArraySpecification,
+        after: &ArraySpecification,
         layout: &LayoutChange,
     ) -> SuspectArray {
-        let notes = vec![
-            format!("old specification: '{}'", before.text),
-            format!("new specification: '{}'", new_specification.text),
-        ];
+        let notes =
+            vec![format!("old specification: '{}'", before.text), format!("new specification: '{}'", after.text)];
         let mut reported: Vec<ComparedUse> = Vec::new();
         for (outlier, dimension) in self.outlier_uses(&array_use.array, layout) {
             let name = outlier.text();
-            let reason = format!("'{name}' differs from most other uses in the new dimension {}", dimension + 1);
-            let subscripts =
+            let message = format!("'{name}' differs from most other uses in the new dimension {}", dimension + 1);
+            let wrong_subscripts =
                 Vec::from_iter(outlier.places.get(dimension).map(|subscript| (subscript.clone(), String::new())));
-            reported.push(ComparedUse {
-                notes: notes.clone(),
-                wrong_subscripts: subscripts,
-                ..self.compared_use(outlier, UseClass::UnexplainedChange, reason)
-            });
+            let compared = self.compared_use(outlier, UseClass::UnexplainedChange, message);
+            reported.push(ComparedUse { notes: notes.clone(), wrong_subscripts, ..compared });
         }
         if reported.is_empty() {
-            let reason = format!(
+            let message = format!(
                 "Each use of '{}' matches the new layout, but together they read a different stencil",
                 array_use.name
             );
-            reported.push(ComparedUse { notes, ..self.compared_use(array_use, UseClass::UnexplainedChange, reason) });
+            reported.push(ComparedUse { notes, ..self.compared_use(array_use, UseClass::UnexplainedChange, message) });
         }
         SuspectArray { array_use: array_use.clone(), unit: self.unit.name.clone(), reported_uses: reported }
     }
@@ -441,13 +409,8 @@ impl<'s> ComparedStatement<'_, 's> {
     /// Returns the uses of an array in this unit whose index in a new dimension differs by a constant from the most
     /// common index there, such as `k+1` among many `k`.
     fn outlier_uses(&self, array: &str, layout: &LayoutChange) -> Vec<(&'s ArrayUse, usize)> {
-        let uses = || {
-            self.unit
-                .statements
-                .iter()
-                .flat_map(|statement| &statement.uses)
-                .filter(|array_use| *array_use.array == *array)
-        };
+        let all_uses = || self.unit.statements.iter().flat_map(|statement| &statement.uses);
+        let uses = || all_uses().filter(|array_use| *array_use.array == *array);
         let mut outliers = Vec::new();
         for dimension in layout.added_dimensions() {
             let index = |array_use: &'s ArrayUse| match array_use.subscripts.as_ref()?.get(dimension)? {
@@ -480,13 +443,9 @@ impl<'s> ComparedStatement<'_, 's> {
         if layout.rank() != rank {
             return None;
         }
-        let old_name = old
-            .uses
-            .iter()
-            .find(|old_use| self.changes.renamings.current_name(&old_use.array) == array)
-            .map(|old_use| &old_use.name)?;
-        let before = region::parse_array_specification(&old.specifications, old_name, layout.old_rank)?;
-        let new_specification = region::parse_array_specification(&new.specifications, &first_use.name, rank)?;
+        let old_use = old.uses.iter().find(|old_use| self.changes.renamings.current_name(&old_use.array) == array)?;
+        let before = region::parse_array_specification(&old.specifications, &old_use.name, layout.old_rank)?;
+        let after = region::parse_array_specification(&new.specifications, &first_use.name, rank)?;
         let left = new.uses.iter().find(|array_use| array_use.role == UseKind::Write);
         let shift_of_left = |index: &TextualSum| {
             let left = left?;
@@ -501,7 +460,7 @@ impl<'s> ComparedStatement<'_, 's> {
             _ => layout.shift[dimension],
         });
         let shift = shift.collect();
-        Some((before, new_specification, layout, shift))
+        Some((before, after, layout, shift))
     }
 }
 

@@ -1,9 +1,9 @@
 //! Finds the region variables that a change of array dimensions makes out of date.
 //!
 //! A region variable is shared, so its declaration may change only if all its users change in the same way. Comments
-//! and region variables are therefore grouped into connected components ([`RegionUpdate`]). A comment is connected to the
-//! region variables that it names and to the other comments on its arrays. If all uses in a component follow the same
-//! change, all its regions are renumbered. The caller must verify that the specifications hold in the edited text.
+//! and region variables are therefore grouped into connected components ([`RegionUpdate`]). A comment is connected to
+//! the region variables that it names and to the other comments on its arrays. If all uses in a component follow the
+//! same change, all its regions are renumbered. The caller must verify that the specifications hold in the edited text.
 
 use std::collections::BTreeSet;
 
@@ -42,15 +42,15 @@ pub struct RegionUpdate {
 
 /// Returns an update for each connected group of comments whose region variables may have to change.
 pub fn region_updates(files: &[FileComments], outcomes: &UseOutcomes<'_>) -> Vec<RegionUpdate> {
-    let network = ReferenceGraph::new(files);
+    let graph = ReferenceGraph::new(files);
     let mut seen: FxHashSet<usize> = FxHashSet::default();
     let mut updates = Vec::new();
-    for (number, comment) in network.comments.iter().enumerate() {
-        let is_old = comment.2.claims.iter().any(|claim| outcomes.is_out_of_date(comment.2, claim));
-        if is_old && !comment.2.mentioned_variables.is_empty() && !seen.contains(&number) {
-            let connected = network.connected_group(number);
+    for (number, &(_, _, comment)) in graph.comments.iter().enumerate() {
+        let is_out_of_date = comment.claims.iter().any(|claim| outcomes.is_out_of_date(comment, claim));
+        if is_out_of_date && !comment.mentioned_variables.is_empty() && !seen.contains(&number) {
+            let connected = graph.connected_group(number);
             seen.extend(&connected.comments);
-            updates.extend(network.region_update(&connected, outcomes));
+            updates.extend(graph.region_update(&connected, outcomes));
         }
     }
     updates
@@ -77,26 +77,26 @@ struct ConnectedGroup<'f> {
 
 impl<'f> ReferenceGraph<'f> {
     fn new(files: &'f [FileComments]) -> Self {
-        let mut network = ReferenceGraph::default();
+        let mut graph = ReferenceGraph::default();
         for (file_number, file) in files.iter().enumerate() {
             for region in &file.regions {
-                network.regions.entry(&region.id).or_default().push(region);
+                graph.regions.entry(&region.id).or_default().push(region);
                 for name in &region.mentioned_variables {
-                    network.mentions_by_variable.entry(name).or_default().1.push(&region.id);
+                    graph.mentions_by_variable.entry(name).or_default().1.push(&region.id);
                 }
             }
             for (comment_number, comment) in file.comments.iter().enumerate() {
-                let number = network.comments.len();
-                network.comments.push((file_number, comment_number, comment));
+                let number = graph.comments.len();
+                graph.comments.push((file_number, comment_number, comment));
                 for name in &comment.mentioned_variables {
-                    network.mentions_by_variable.entry(name).or_default().0.push(number);
+                    graph.mentions_by_variable.entry(name).or_default().0.push(number);
                 }
                 for read in comment.claims.iter().filter_map(|claim| claim.read.as_ref()) {
-                    network.comments_by_array.entry(array_key(file_number, read)).or_default().push(number);
+                    graph.comments_by_array.entry(array_key(file_number, read)).or_default().push(number);
                 }
             }
         }
-        network
+        graph
     }
 
     /// Returns the comments and region variables that are connected to a comment.
@@ -114,9 +114,8 @@ impl<'f> ReferenceGraph<'f> {
                 }
             } else if let Some(id) = regions.pop() {
                 if connected.regions.insert(id) {
-                    regions.extend(
-                        self.regions.get(id).into_iter().flatten().flat_map(|region| &region.mentioned_variables),
-                    );
+                    let declarations = self.regions.get(id).into_iter().flatten();
+                    regions.extend(declarations.flat_map(|region| &region.mentioned_variables));
                     if let Some((in_comments, in_regions)) = self.mentions_by_variable.get(id) {
                         comments.extend(in_comments);
                         regions.extend(in_regions);
@@ -144,22 +143,22 @@ impl<'f> ReferenceGraph<'f> {
         }
         let renumbering = common_renumbering?;
         let numbers = comments.iter().map(|(file, comment, _)| (*file, *comment)).collect();
-        let mut renewal =
+        let mut update =
             RegionUpdate { comment_updates: Vec::new(), comments: numbers, vanishing_variables: Vec::new() };
         for id in &connected.regions {
             let [region] = self.regions.get(id)?.as_slice() else { return None };
             let RegionDeclaration { name, region: before } = &region.declaration;
             match renumbering.renumber_region(before).ok()? {
-                None => renewal.vanishing_variables.push((region.location.clone(), name.text.clone())),
+                None => update.vanishing_variables.push((region.location.clone(), name.text.clone())),
                 Some(new_region) if new_region.to_string() == before.to_string() => {}
-                Some(new_region) => renewal.comment_updates.push(CommentUpdate {
+                Some(new_region) => update.comment_updates.push(CommentUpdate {
                     location: region.location.clone(),
                     text: RegionDeclaration { name: name.clone(), region: new_region }.to_string(),
                     declared_variable: Some(name.text.clone()),
                 }),
             }
         }
-        if renewal.comment_updates.is_empty() && renewal.vanishing_variables.is_empty() {
+        if update.comment_updates.is_empty() && update.vanishing_variables.is_empty() {
             return None;
         }
         for (_, _, comment) in comments {
@@ -167,14 +166,11 @@ impl<'f> ReferenceGraph<'f> {
             let region = renumbering.renumber_region(&specification.region).ok()??;
             if region.to_string() != specification.region.to_string() {
                 let text = Specification { region, ..specification.clone() }.to_string();
-                renewal.comment_updates.push(CommentUpdate {
-                    location: comment.location.clone(),
-                    text,
-                    declared_variable: None,
-                });
+                let location = comment.location.clone();
+                update.comment_updates.push(CommentUpdate { location, text, declared_variable: None });
             }
         }
-        Some(renewal)
+        Some(update)
     }
 }
 
@@ -204,9 +200,7 @@ impl Renumbering {
         if read.followed_dimensions.contains(&FollowedDimension::Several) {
             return None;
         }
-        let followed_dimension = |new_dimension: usize| {
-            read.followed_dimensions.get(new_dimension).copied().unwrap_or(FollowedDimension::Default)
-        };
+        let followed = |new: usize| read.followed_dimensions.get(new).copied().unwrap_or(FollowedDimension::Default);
         let mut pointed_dimensions = Vec::new();
         for dimension in layout.added_dimensions() {
             let mut read_offsets = read.offsets.iter().map(|offsets| offsets.get(dimension).copied().flatten());
@@ -215,11 +209,9 @@ impl Renumbering {
             if !is_constant {
                 return None;
             }
-            pointed_dimensions.extend(first.map(|_| (dimension, followed_dimension(dimension))));
+            pointed_dimensions.extend(first.map(|_| (dimension, followed(dimension))));
         }
-        let new_dimensions = (0..layout.old_rank).map(|old| {
-            layout.new_dimension(old).map(|new_dimension| (new_dimension, followed_dimension(new_dimension)))
-        });
+        let new_dimensions = (0..layout.old_rank).map(|old| layout.new_dimension(old).map(|new| (new, followed(new))));
         Some(Renumbering { new_dimensions: new_dimensions.collect(), pointed_dimensions })
     }
 
@@ -239,13 +231,10 @@ impl Renumbering {
         Ok(match region {
             Region::Variable(_) => Some(region.clone()),
             Region::Constant(constant) => {
-                match self.new_dimensions.get(constant.dimension() - 1).ok_or(NoSuchDimension)? {
-                    Some((new_dimension, followed_dimension)) => {
-                        let constant = constant.in_dimension(new_dimension + 1).ok_or(NoSuchDimension)?;
-                        Some(Region::Constant(with_followed_dimension(constant, *followed_dimension)))
-                    }
-                    None => None,
-                }
+                let new = self.new_dimensions.get(constant.dimension() - 1).ok_or(NoSuchDimension)?;
+                let Some((dimension, followed)) = *new else { return Ok(None) };
+                let constant = constant.in_dimension(dimension + 1).ok_or(NoSuchDimension)?;
+                Some(Region::Constant(with_followed_dimension(constant, followed)))
             }
             Region::Product(factors) => {
                 let mut left: Vec<Region> = operands(factors)?.into_iter().flatten().collect();
@@ -267,8 +256,8 @@ impl Renumbering {
             Region::Product(factors) => factors,
             factor => vec![factor],
         };
-        let constants = self.pointed_dimensions.iter().filter_map(|(dimension, followed_dimension)| {
-            Some(with_followed_dimension(RegionConstant::new(Interval::ORIGIN, dimension + 1, 0)?, *followed_dimension))
+        let constants = self.pointed_dimensions.iter().filter_map(|(dimension, followed)| {
+            Some(with_followed_dimension(RegionConstant::new(Interval::ORIGIN, dimension + 1, 0)?, *followed))
         });
         factors.extend(constants.map(Region::Constant));
         factors.sort_by_key(lowest_dimension);
@@ -276,10 +265,10 @@ impl Renumbering {
     }
 }
 
-/// Sets the `along` attribute of a region constant to `followed_dimension`, the dimension of the assignment's left side that the
+/// Sets the `along` attribute of a region constant to `followed`, the dimension of the assignment's left side that the
 /// reads use. A `free` constant is unchanged.
-fn with_followed_dimension(constant: RegionConstant, followed_dimension: FollowedDimension) -> RegionConstant {
-    let direction = match followed_dimension {
+fn with_followed_dimension(constant: RegionConstant, followed: FollowedDimension) -> RegionConstant {
+    let direction = match followed {
         FollowedDimension::Along(dimension) => Direction::Along(dimension),
         FollowedDimension::Default | FollowedDimension::Several => Direction::Usual,
     };

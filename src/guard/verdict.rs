@@ -25,8 +25,8 @@ pub(super) struct UseVerdict {
 
 impl UseVerdict {
     /// Creates a verdict that blames no subscript.
-    pub(super) fn new(class: UseClass, reason: String) -> Self {
-        UseVerdict { class, message: reason, wrong_subscripts: Vec::new(), may_be_rewritten: false, repair: None }
+    pub(super) fn new(class: UseClass, message: String) -> Self {
+        UseVerdict { class, message, wrong_subscripts: Vec::new(), may_be_rewritten: false, repair: None }
     }
 
     pub(super) fn up_to_date() -> Self {
@@ -87,12 +87,8 @@ impl LoopChange {
     /// Returns the subscript that should replace `old`, in an array whose indices increased by `shift`.
     fn expected_subscript(&self, old: &TextualSum, shift: i64) -> TextualSum {
         let renamed_index = renamed_sum(old, &self.renamings);
-        let loop_shift = self
-            .shift
-            .iter()
-            .find(|(variable, _)| is_offset_from(&renamed_index, variable))
-            .map_or(0, |(_, shift)| *shift);
-        shifted(&renamed_index, shift.saturating_sub(loop_shift))
+        let shifted_loop = self.shift.iter().find(|(variable, _)| is_offset_from(&renamed_index, variable));
+        shifted(&renamed_index, shift.saturating_sub(shifted_loop.map_or(0, |(_, shift)| *shift)))
     }
 }
 
@@ -124,23 +120,23 @@ impl UsePair<'_> {
             return self.inquiry_verdict(*old, *new_dimension);
         }
         let Some(new_subscripts) = &new.subscripts else {
-            let reason = format!("'{}' is now used as a whole array, but had subscripts before", new.name);
-            return UseVerdict::new(UseClass::NotCompared, reason);
+            let message = format!("'{}' is now used as a whole array, but had subscripts before", new.name);
+            return UseVerdict::new(UseClass::NotCompared, message);
         };
         if new_subscripts.len() != layout.rank() {
-            let reason = rank_mismatch_message(new, new_subscripts.len(), layout);
+            let message = rank_mismatch_message(new, new_subscripts.len(), layout);
             let is_old = new_subscripts.len() == layout.old_rank;
-            return UseVerdict::new(if is_old { UseClass::Stale } else { UseClass::UnexplainedChange }, reason);
+            return UseVerdict::new(if is_old { UseClass::Stale } else { UseClass::UnexplainedChange }, message);
         }
         if !layout.is_known {
-            let reason = format!("The old dimensions of '{}' cannot be matched to the new ones", new.name);
-            return UseVerdict::new(UseClass::NotCompared, reason);
+            let message = format!("The old dimensions of '{}' cannot be matched to the new ones", new.name);
+            return UseVerdict::new(UseClass::NotCompared, message);
         }
         let full_sections = vec![SymbolicSubscript::Section(None, None, None); layout.old_rank];
         let old = self.old.subscripts.as_deref().unwrap_or(&full_sections);
         if old.len() != layout.old_rank {
-            let reason = format!("'{}' had {} before", new.name, counted(old.len(), "subscript"));
-            return UseVerdict::new(UseClass::NotCompared, reason);
+            let message = format!("'{}' had {} before", new.name, counted(old.len(), "subscript"));
+            return UseVerdict::new(UseClass::NotCompared, message);
         }
         let is_bounds = matches!(self.old.role, UseKind::Allocate | UseKind::Reshape);
         if is_bounds && **new_subscripts == *self.bounds.1 {
@@ -181,15 +177,13 @@ impl UsePair<'_> {
         new_subscripts: &[SymbolicSubscript],
         expected: &[Option<SymbolicSubscript>],
     ) -> UseVerdict {
-        let is_same_subscript =
-            |left: &SymbolicSubscript, right: &SymbolicSubscript| self.is_same_subscript(left, right);
-        let is_expected = |(actual, expected): (&SymbolicSubscript, &Option<SymbolicSubscript>)| {
-            expected.as_ref().is_none_or(|subscript| is_same_subscript(subscript, actual))
+        let is_wrong = |&dimension: &usize| {
+            expected[dimension]
+                .as_ref()
+                .is_some_and(|expected| !self.is_same_subscript(expected, &new_subscripts[dimension]))
         };
-        let differing_dimensions: Vec<usize> = (0..new_subscripts.len())
-            .filter(|&dimension| !is_expected((&new_subscripts[dimension], &expected[dimension])))
-            .collect();
-        if differing_dimensions.is_empty() {
+        let differing: Vec<usize> = (0..new_subscripts.len()).filter(is_wrong).collect();
+        if differing.is_empty() {
             return UseVerdict::up_to_date();
         }
         let subscript_texts: Vec<String> = expected
@@ -201,33 +195,31 @@ impl UsePair<'_> {
         // Every old subscript is still in its old position.
         let common = old.len().min(new_subscripts.len());
         let is_unchanged = |dimension: usize| {
-            is_same_subscript(&renamed(&old[dimension]), &new_subscripts[dimension])
-                || is_same_subscript(&old[dimension], &new_subscripts[dimension])
+            self.is_same_subscript(&renamed(&old[dimension]), &new_subscripts[dimension])
+                || self.is_same_subscript(&old[dimension], &new_subscripts[dimension])
         };
         let is_old = (0..common).all(is_unchanged) && old.len() <= new_subscripts.len();
         // The only differences are subscripts that should have shifted and did not.
         let unmoved = |dimension: usize| {
             self.layout.old_dimensions[dimension]
-                .is_some_and(|from| is_same_subscript(&renamed(&old[from]), &new_subscripts[dimension]))
+                .is_some_and(|from| self.is_same_subscript(&renamed(&old[from]), &new_subscripts[dimension]))
         };
         let is_unmoved = !self.layout.is_identity()
-            && differing_dimensions.iter().all(|&dimension| self.layout.shift[dimension] != 0 && unmoved(dimension));
+            && differing.iter().all(|&dimension| self.layout.shift[dimension] != 0 && unmoved(dimension));
         let is_old = is_old && !self.layout.is_identity() || is_unmoved;
         let text = self.new.text();
-        let subscripts = differing_dimensions
-            .into_iter()
-            .map(|dimension| (dimension, format!("expected '{}'", subscript_texts[dimension])))
-            .collect();
-        let (class, reason) = match is_old {
+        let label = |dimension: usize| (dimension, format!("expected '{}'", subscript_texts[dimension]));
+        let wrong_subscripts = differing.into_iter().map(label).collect();
+        let (class, message) = match is_old {
             true => (UseClass::Stale, format!("'{text}' was not updated: the new layout requires '{expected_text}'")),
             false => {
                 let old_text = self.old.text();
-                let reason = format!("'{text}' was '{old_text}', so the new layout requires '{expected_text}'");
-                (UseClass::UnexplainedChange, reason)
+                let message = format!("'{text}' was '{old_text}', so the new layout requires '{expected_text}'");
+                (UseClass::UnexplainedChange, message)
             }
         };
         let repair = is_old.then(|| self.repair(new_subscripts, expected, (0..common).all(is_unchanged))).flatten();
-        UseVerdict { wrong_subscripts: subscripts, repair, ..UseVerdict::new(class, reason) }
+        UseVerdict { wrong_subscripts, repair, ..UseVerdict::new(class, message) }
     }
 
     /// Derives each expected subscript from a present one, by moving or shifting it.
@@ -260,7 +252,7 @@ impl UsePair<'_> {
             true => self.layout.new_dimension(old as usize - 1).map(|dimension| dimension as u32 + 1),
             false => Some(old),
         };
-        let (class, reason) = match expected {
+        let (class, message) = match expected {
             Some(expected) if expected == new_dimension => return UseVerdict::up_to_date(),
             Some(expected) if old == new_dimension => (
                 UseClass::Stale,
@@ -274,7 +266,7 @@ impl UsePair<'_> {
                 format!("This refers to dimension {new_dimension} of '{name}', but referred to dimension {old} before"),
             ),
         };
-        UseVerdict::new(class, reason)
+        UseVerdict::new(class, message)
     }
 }
 
@@ -285,10 +277,8 @@ fn without_subscripts(text: &str, names: &[&str]) -> String {
     while let Some(offset) = rest.find('(') {
         let (head, tail) = rest.split_at(offset);
         result.push_str(head);
-        let name = head
-            .rsplit(|character: char| !(character.is_ascii_alphanumeric() || character == '_'))
-            .next()
-            .unwrap_or_default();
+        let is_separator = |character: char| !(character.is_ascii_alphanumeric() || character == '_');
+        let name = head.rsplit(is_separator).next().unwrap_or_default();
         let mut depth = 0;
         let end = tail.find(|character| {
             depth += i32::from(character == '(') - i32::from(character == ')');
@@ -305,13 +295,11 @@ fn without_subscripts(text: &str, names: &[&str]) -> String {
 fn shifted_bounds(old: &SymbolicSubscript, shift: i64) -> SymbolicSubscript {
     match (shift, old) {
         (0, _) => old.clone(),
-        (_, SymbolicSubscript::Index(upper)) => {
-            let lower = shifted(&TextualSum::constant(1), shift);
-            match lower == TextualSum::constant(1) {
-                true => SymbolicSubscript::Index(shifted(upper, shift)),
-                false => SymbolicSubscript::Section(Some(lower), Some(shifted(upper, shift)), None),
-            }
-        }
+        (_, SymbolicSubscript::Index(upper)) => SymbolicSubscript::Section(
+            Some(shifted(&TextualSum::constant(1), shift)),
+            Some(shifted(upper, shift)),
+            None,
+        ),
         (_, bounds) => bounds.map(&|bound| shifted(bound, shift)),
     }
 }

@@ -108,13 +108,10 @@ pub(crate) struct Share {
 
 /// Parses the value of `--share`. The error describes the valid values.
 fn parse_share(text: &str) -> Result<Share, String> {
-    let numbers = text
-        .split_once('/')
-        .and_then(|(number, share_count)| Some((number.parse::<usize>().ok()?, share_count.parse().ok()?)));
+    let numbers =
+        text.split_once('/').and_then(|(number, count)| Some((number.parse::<usize>().ok()?, count.parse().ok()?)));
     match numbers {
-        Some((number, share_count)) if (1..=share_count).contains(&number) => {
-            Ok(Share { index: number - 1, count: share_count })
-        }
+        Some((number, count)) if (1..=count).contains(&number) => Ok(Share { index: number - 1, count }),
         _ => Err("expected two numbers, such as 1/4".into()),
     }
 }

@@ -5,7 +5,7 @@
 
 pub(super) mod arguments;
 
-use std::io::{self};
+use std::io;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
@@ -28,7 +28,6 @@ use super::terminal::{Progress, Terminal};
 use arguments::{MergeArguments, Share, SurveyArguments, SurveyCommand, SurveyOutput};
 use camfort_diagnostics::counts::{Additive, counted};
 use camfort_diagnostics::edit::NewFile;
-use camfort_project::workspace::discovery::Exclusions;
 use camfort_project::workspace::{Coverage, Driver, FileFailure, FileView, OtherFiles, SourceOptions};
 use camfort_survey::render::rows::CsvRows;
 use camfort_survey::render::{Heading, LevelOfDetail, render};
@@ -41,8 +40,7 @@ pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyho
     let flags = Flags { exclude: arguments.exclude.globs.clone(), ..arguments.source.flags() };
     let settings = Settings::load(&arguments.paths, flags, &arguments.source.config)?;
     settings.report_warnings(terminal);
-    let exclusions =
-        Exclusions::new(&settings.exclude, &settings.configured_exclusions, None, settings.source.roots.clone())?;
+    let exclusions = settings.exclusions(None)?;
     let discovery = packages::find_packages(&arguments.paths, arguments.packages, &exclusions)?;
     let driver = Driver::new(arguments.jobs)?;
     let analysis = SurveyOptions { paper: settings.stencils.paper };
@@ -151,13 +149,13 @@ fn print(
     first_occurrences: Option<&FirstOccurrences>,
     terminal: &mut Terminal,
 ) -> anyhow::Result<()> {
-    let extent = match (output.summary, output.each) {
+    let detail = match (output.summary, output.each) {
         (true, _) => LevelOfDetail::Summary,
         (false, true) => LevelOfDetail::PerPackage,
         (false, false) => LevelOfDetail::Total,
     };
     let heading = Heading { date: Utc::now().format("%Y-%m-%d").to_string(), command: command_text() };
-    let text = render(study, output.format, extent, &heading, first_occurrences);
+    let text = render(study, output.format, detail, &heading, first_occurrences);
     let syntax = match output.format {
         SurveyFormat::Json => StreamSyntax::Json,
         SurveyFormat::Html => StreamSyntax::Markup,
@@ -229,15 +227,7 @@ impl SurveyRun {
     /// Classifies the computations of a package's files.
     fn survey_package(&mut self, package: &Package) -> anyhow::Result<()> {
         let SurveyRun {
-            driver,
-            results,
-            progress,
-            share,
-            rows,
-            first_occurrences,
-            keeps_computations: returns_surveys,
-            file_count,
-            ..
+            driver, results, progress, share, rows, first_occurrences, keeps_computations, file_count, ..
         } = self;
         let results = &*results;
         let mut advance = || {
@@ -254,36 +244,26 @@ impl SurveyRun {
         let is_in_share = |number: usize| share.is_none_or(|share| number % share.count == share.index);
         let numbered = package.files.iter().enumerate();
         let files: Vec<_> = numbered.filter(|(number, _)| is_in_share(*number)).map(|(_, path)| path.clone()).collect();
-        let returns_surveys = *returns_surveys;
-        let work = |_: &_, view: &FileView<'_>| survey_file(results, &session, package, view, returns_surveys);
-        let failed = driver.for_each_file(
-            &project,
-            &files,
-            |path| path.as_path(),
-            work,
-            |path, outcome| {
-                advance();
-                let outcome = outcome.unwrap_or_else(|failure| {
-                    results
-                        .lock()
-                        .unwrap_or_else(PoisonError::into_inner)
-                        .failures
-                        .push(failure_message(&failure, path));
-                    Ok(None)
-                });
-                let write_result = outcome.and_then(|file_result| match (rows.as_mut(), file_result) {
-                    (Some(rows), Some((name, survey))) => {
-                        rows.write(&name, &survey).context("the rows could not be written")
-                    }
-                    (None, Some((name, survey))) => {
-                        first_occurrences.add(&name, &survey);
-                        Ok(())
-                    }
-                    (_, None) => Ok(()),
-                });
-                write_result.map_or_else(ControlFlow::Break, ControlFlow::Continue)
-            },
-        );
+        let work = |_: &_, view: &FileView<'_>| survey_file(results, &session, package, view, *keeps_computations);
+        let failed = driver.for_each_file(&project, &files, PathBuf::as_path, work, |path, outcome| {
+            advance();
+            let outcome = outcome.unwrap_or_else(|failure| {
+                let mut results = results.lock().unwrap_or_else(PoisonError::into_inner);
+                results.failures.push(failure_message(&failure, path));
+                Ok(None)
+            });
+            let write_result = outcome.and_then(|file_result| match (rows.as_mut(), file_result) {
+                (Some(rows), Some((name, survey))) => {
+                    rows.write(&name, &survey).context("the rows could not be written")
+                }
+                (None, Some((name, survey))) => {
+                    first_occurrences.add(&name, &survey);
+                    Ok(())
+                }
+                (_, None) => Ok(()),
+            });
+            write_result.map_or_else(ControlFlow::Break, ControlFlow::Continue)
+        });
         failed.map_or(Ok(()), Err)
     }
 }

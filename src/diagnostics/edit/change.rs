@@ -66,7 +66,7 @@ pub fn apply_changes(original: &[u8], changes: &[LineChange]) -> Vec<u8> {
 }
 
 /// Returns whether `edited` differs from `original` by exactly these changes. This function is implemented
-/// independently of [`apply_changes`], so it can verify the result of `change`.
+/// independently of [`apply_changes`], so it can verify its result.
 pub fn is_change_of(edited: &[u8], original: &[u8], changes: &[LineChange]) -> bool {
     let (old_mark, old) = split_byte_order_mark(original);
     let (new_mark, new) = split_byte_order_mark(edited);

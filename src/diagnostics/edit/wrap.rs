@@ -22,8 +22,8 @@ fn wrap(insertion: LineInsertion, columns: usize) -> Vec<LineInsertion> {
     let mut lines = Vec::new();
     let mut begin = head.to_owned();
     while begin.chars().count() + rest.chars().count() > columns {
-        let available_width = columns.saturating_sub(begin.chars().count() + " &".len());
-        let Some(break_position) = wrap_position(rest, available_width) else { break };
+        let width = columns.saturating_sub(begin.chars().count() + " &".len());
+        let Some(break_position) = wrap_position(rest, width) else { break };
         let (part, after) = rest.split_at(break_position);
         lines.push(format!("{begin}{} &", part.trim_end()));
         begin = format!("{head}& ");
@@ -34,9 +34,9 @@ fn wrap(insertion: LineInsertion, columns: usize) -> Vec<LineInsertion> {
     lines.into_iter().map(line).collect()
 }
 
-/// Returns the last position at which `text` can be wrapped with at most `available_width` characters before it. If there is none,
-/// returns the first position at which it can be wrapped.
-fn wrap_position(text: &str, available_width: usize) -> Option<usize> {
+/// Returns the last position at which `text` can be wrapped with at most `width` characters before it. If there is
+/// none, returns the first position at which it can be wrapped.
+fn wrap_position(text: &str, width: usize) -> Option<usize> {
     let break_points =
         text.char_indices().filter(|(position, sign)| matches!(sign, ' ' | '*' | '+') && *position + 1 < text.len());
     let ends =
@@ -44,7 +44,7 @@ fn wrap_position(text: &str, available_width: usize) -> Option<usize> {
     let (mut last, mut first) = (None, None);
     for (end, length) in ends.filter(|(end, _)| !text[..*end].trim().is_empty()) {
         first = first.or(Some(end));
-        if length <= available_width {
+        if length <= width {
             last = Some(end);
         }
     }

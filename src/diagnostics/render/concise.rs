@@ -25,11 +25,6 @@ pub fn render<E: Entry>(report: &Report<'_, E>, selected: &[usize]) -> Vec<Piece
 /// Renders one finding on one line, with its details after the message.
 pub fn render_finding(finding: &Finding) -> String {
     let Finding { rule, severity, location, .. } = finding;
-    format!(
-        "{}: {} {}: {}\n",
-        position_text(&location.path, location.start),
-        rule.code,
-        severity.name(),
-        finding.text()
-    )
+    let position = position_text(&location.path, location.start);
+    format!("{position}: {} {}: {}\n", rule.code, severity.name(), finding.text())
 }

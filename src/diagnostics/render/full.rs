@@ -164,18 +164,14 @@ fn excerpt(source: &SourceText, source_marks: &[&Mark]) -> Option<Excerpt> {
         let line = text[start..].split('\n').next().unwrap_or_default();
         start + column.map_or(line.len(), |column| byte_of_column(line, column))
     };
-    let mark = |source_mark: &&Mark| {
-        let Location { start, end, .. } = &source_mark.location;
+    let marked_range = |mark: &&Mark| {
+        let Location { start, end, .. } = &mark.location;
         let first = byte_of(start.line, Some(start.column));
-        let last = last_of(source_mark);
+        let last = last_of(mark);
         let end = byte_of(last, (last == end.line).then_some(end.column));
-        MarkedRange {
-            range: first..end.max(first),
-            label: source_mark.label.clone(),
-            is_primary: source_mark.is_primary,
-        }
+        MarkedRange { range: first..end.max(first), label: mark.label.clone(), is_primary: mark.is_primary }
     };
-    let marks = source_marks.iter().map(mark).collect();
+    let marks = source_marks.iter().map(marked_range).collect();
     Some(Excerpt { path: None, first_line, text, marks })
 }
 
@@ -224,12 +220,8 @@ fn source_lines(texts: &SourceTexts, location: &Location) -> Vec<(String, String
     let mut lines: Vec<(String, String)> = (location.start.line..=shown_last)
         .map(|number| (number.to_string(), shortened_line(source.line(number)).replace('\t', "        ")))
         .collect();
-    let indentation = lines
-        .iter()
-        .filter(|(_, line)| !line.trim().is_empty())
-        .map(|(_, line)| line.len() - line.trim_start_matches(' ').len())
-        .min()
-        .unwrap_or(0);
+    let non_blank = lines.iter().map(|(_, line)| line).filter(|line| !line.trim().is_empty());
+    let indentation = non_blank.map(|line| line.len() - line.trim_start_matches(' ').len()).min().unwrap_or(0);
     for (_, line) in &mut lines {
         *line = printable(line.get(indentation..).unwrap_or_default().trim_end()).into_owned();
     }

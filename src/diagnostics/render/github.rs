@@ -12,14 +12,9 @@ pub(super) fn command(root: &Path, finding: &Finding) -> String {
         Severity::Note => "notice",
     };
     let (location, rule) = (&finding.location, finding.rule);
-    let file = paths::relative_text(root, &location.path);
-    let title = format!("{} {}", rule.code, rule.name);
-    let mut command = format!(
-        "::{kind} title={},file={},line={}",
-        escape_property(&title),
-        escape_property(&file),
-        location.start.line
-    );
+    let file = escape_property(&paths::relative_text(root, &location.path));
+    let title = escape_property(&format!("{} {}", rule.code, rule.name));
+    let mut command = format!("::{kind} title={title},file={file},line={}", location.start.line);
     // GitHub accepts columns only for a location within one line.
     if location.start.line == location.end.line {
         let _ = write!(command, ",col={},endColumn={}", location.start.column, location.end.column);

@@ -33,14 +33,8 @@ pub struct JsonDocument {
 
 impl JsonDocument {
     pub fn new(contents: Contents) -> Self {
-        let findings_alone = contents == Contents::Findings;
-        let [files, entries] = [JsonList::default(), JsonList::spooled()];
-        JsonDocument {
-            contents,
-            files,
-            entries,
-            findings: if findings_alone { JsonList::default() } else { JsonList::spooled() },
-        }
+        let findings = if contents == Contents::Findings { JsonList::default() } else { JsonList::spooled() };
+        JsonDocument { contents, files: JsonList::default(), entries: JsonList::spooled(), findings }
     }
 
     /// Returns the text before the first file.
@@ -231,7 +225,9 @@ pub struct FileRecord {
 
 impl FileRecord {
     fn new(path: &Path, texts: &SourceTexts, summary: &FileSummary<'_>) -> Self {
-        let unparsed_statements = summary.unparsed_statements.iter();
+        let unparsed = summary.unparsed_statements.iter();
+        let unparsed = unparsed
+            .map(|(span, reason)| NotUnderstoodRecord { span: SpanRecord::new(texts, *span), reason: reason.clone() });
         FileRecord {
             path: path_text(path),
             form: match summary.form {
@@ -239,12 +235,7 @@ impl FileRecord {
                 SourceForm::Free => "free",
             },
             statements: summary.statement_count,
-            not_understood: unparsed_statements
-                .map(|(span, reason)| NotUnderstoodRecord {
-                    span: SpanRecord::new(texts, *span),
-                    reason: reason.clone(),
-                })
-                .collect(),
+            not_understood: unparsed.collect(),
         }
     }
 }
@@ -299,9 +290,9 @@ impl<'f> FindingRecord<'f, &'f RawValue> {
         let file = &location.path;
         let witness = records.iter().find(|record| record.name == DataRecord::WITNESS);
         let repeats = finding.repeats.iter().map(|location| RelatedRecord::for_repeat(location, file));
-        let mut related_records: Vec<_> = marks.iter().map(|mark| RelatedRecord::new(mark, file)).collect();
+        let mut related: Vec<_> = marks.iter().map(|mark| RelatedRecord::new(mark, file)).collect();
         let primary_count = marks.iter().take_while(|mark| mark.is_primary).count();
-        related_records.splice(primary_count..primary_count, repeats);
+        related.splice(primary_count..primary_count, repeats);
         FindingRecord {
             code: rule.code,
             name: rule.name,
@@ -313,7 +304,7 @@ impl<'f> FindingRecord<'f, &'f RawValue> {
             notes: finding.remarks().collect(),
             help: finding.help.as_deref(),
             witness: witness.map(|record| record.json.as_ref()),
-            related: related_records,
+            related,
             inferred: finding.inferred_specifications().collect(),
             repairs: suggestions.iter().map(|suggestion| RepairRecord::new(suggestion, file)).collect(),
             fix: fix.as_ref().and_then(FixRecord::new),
@@ -350,11 +341,8 @@ struct RelatedRecord<'f> {
 
 impl<'f> RelatedRecord<'f> {
     fn new(mark: &'f Mark, file: &Path) -> Self {
-        RelatedRecord {
-            span: SpanRecord::from_location(file, &mark.location),
-            label: &mark.label,
-            to_blame: mark.is_primary,
-        }
+        let span = SpanRecord::from_location(file, &mark.location);
+        RelatedRecord { span, label: &mark.label, to_blame: mark.is_primary }
     }
 
     fn for_repeat(location: &Location, file: &Path) -> Self {
@@ -372,11 +360,8 @@ struct RepairRecord<'f> {
 }
 
 impl<'f> RepairRecord<'f> {
-    fn new(suggestion: &'f Suggestion, file: &Path) -> Self {
-        RepairRecord {
-            span: SpanRecord::from_location(file, &suggestion.location),
-            replacement: &suggestion.replacement,
-        }
+    fn new(Suggestion { location, replacement }: &'f Suggestion, file: &Path) -> Self {
+        RepairRecord { span: SpanRecord::from_location(file, location), replacement }
     }
 }
 

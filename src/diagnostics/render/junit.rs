@@ -28,12 +28,10 @@ pub(super) fn suite(name: &str, cases: Vec<TestCase>) -> TestSuite {
 
 pub(super) fn test_case(root: &Path, finding: &Finding) -> TestCase {
     let (location, rule) = (&finding.location, finding.rule);
-    let mut status = match finding.severity {
-        // A note requires no action, so it is not a failure.
-        Severity::Note => TestCaseStatus::success(),
-        Severity::Warning | Severity::Error => TestCaseStatus::non_success(NonSuccessKind::Failure),
-    };
+    // A note requires no action, so it is not a failure.
+    let mut status = TestCaseStatus::success();
     if finding.severity > Severity::Note {
+        status = TestCaseStatus::non_success(NonSuccessKind::Failure);
         status.set_message(replace_forbidden_characters(&printable(&finding.message)));
         status.set_type(finding.severity.name());
         status.set_description(replace_forbidden_characters(&concise::render_finding(finding)));

@@ -1,8 +1,9 @@
 //! Turns the findings of a run into a document in the chosen format.
 //!
-//! [`Output::render`] turns one [`Report`] into a [`RenderedFile`], on any thread and in any order. The results are then
-//! added to the run's [`Document`] in file order. [`Document::head`], [`Document::add`] and [`Document::print_tail`] each
-//! return text that can be printed at once. Together they form a valid document, even if no file is added.
+//! [`Output::render`] turns one [`Report`] into a [`RenderedFile`], on any thread and in any order. The results are
+//! then added to the run's [`Document`] in file order. [`Document::head`], [`Document::add`] and
+//! [`Document::print_tail`] each return text that can be printed at once. Together they form a valid document, even if
+//! no file is added.
 //!
 //! A finding in an included file is produced once per including file. The document emits only the first of the findings
 //! with the same rule, location and message. The `full` format also shows a finding with an external cause, such as a
@@ -114,19 +115,19 @@ impl Causes {
 
     /// Lists the external causes, such as missing modules, that occurred more than once, most frequent first.
     fn render(&self) -> String {
-        let mut repeated_causes: Vec<(usize, String)> =
+        let mut repeated: Vec<(usize, String)> =
             self.with_lock(|reported| reported.values().filter(|(count, _)| *count > 1).cloned().collect());
-        repeated_causes.sort_by(|(left, _), (right, _)| right.cmp(left));
+        repeated.sort_by(|(left, _), (right, _)| right.cmp(left));
         let mut text = String::new();
-        if !repeated_causes.is_empty() {
+        if !repeated.is_empty() {
             text.push_str("Shown once, but found in more places (--format json lists them all):\n");
         }
-        for (count, message) in repeated_causes.iter().take(MAX_CAUSES) {
+        for (count, message) in repeated.iter().take(MAX_CAUSES) {
             let _ = writeln!(text, "{count:8}  {}", printable(message));
         }
-        if let Some(omitted_causes @ [_, ..]) = repeated_causes.get(MAX_CAUSES..) {
-            let occurrences: usize = omitted_causes.iter().map(|(count, _)| count).sum();
-            let _ = writeln!(text, "{occurrences:8}  {} more such messages", omitted_causes.len());
+        if let Some(omitted @ [_, ..]) = repeated.get(MAX_CAUSES..) {
+            let occurrences: usize = omitted.iter().map(|(count, _)| count).sum();
+            let _ = writeln!(text, "{occurrences:8}  {} more such messages", omitted.len());
         }
         text
     }
@@ -173,12 +174,8 @@ impl ReportedFinding {
         let key = json::to_json(&(rule.code, location.start, location.end, finding.identity()));
         // NUL is an unambiguous separator, because neither JSON nor a path can contain it.
         let parts = [key.as_bytes(), path.as_os_str().as_encoded_bytes()];
-        ReportedFinding {
-            severity: finding.severity,
-            rule,
-            harmless: Harmless::for_finding(finding),
-            identity: fnv1a(&parts.join(&0)),
-        }
+        let identity = fnv1a(&parts.join(&0));
+        ReportedFinding { severity: finding.severity, rule, harmless: Harmless::for_finding(finding), identity }
     }
 }
 
@@ -242,11 +239,8 @@ impl Output {
                 DocumentContent::Suite(junit::suite_name(&self.root, report.path), cases.collect())
             }
         };
-        RenderedFile {
-            findings: findings.iter().map(|finding| ReportedFinding::new(self, finding)).collect(),
-            causes,
-            content,
-        }
+        let findings = findings.iter().map(|finding| ReportedFinding::new(self, finding)).collect();
+        RenderedFile { findings, causes, content }
     }
 }
 
@@ -309,20 +303,6 @@ impl Document {
         }
     }
 
-    /// Returns the text between two findings.
-    fn separator(&self) -> &'static str {
-        match self.format {
-            Format::Sarif | Format::Gitlab => ",\n",
-            Format::Full
-            | Format::Concise
-            | Format::Json
-            | Format::Jsonl
-            | Format::Github
-            | Format::Junit
-            | Format::Html => "",
-        }
-    }
-
     /// Adds the next file.
     ///
     /// # Errors
@@ -338,12 +318,13 @@ impl Document {
             is_new[number] &= is_shown[number] || findings[number].severity > Severity::Note;
         }
         let passes = |piece: &Piece| piece.finding.is_none_or(|number| is_shown[number]);
+        let separator = if matches!(self.format, Format::Sarif | Format::Gitlab) { ",\n" } else { "" };
         let mut text = String::new();
         match content {
             DocumentContent::Pieces(pieces) => {
                 for piece in pieces.into_iter().filter(passes) {
                     if std::mem::replace(&mut self.has_pieces, true) {
-                        text.push_str(self.separator());
+                        text.push_str(separator);
                     }
                     text.push_str(&piece.text);
                 }

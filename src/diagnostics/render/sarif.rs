@@ -214,11 +214,8 @@ fn artifact(root: &Path, path: &Path) -> ArtifactLocation {
     ArtifactLocation { uri: paths::uri(&paths::strip_root(root, path)) }
 }
 
-fn location(root: &Path, source_location: &Location) -> SarifLocation {
-    let physical_location = PhysicalLocation {
-        artifact_location: artifact(root, &source_location.path),
-        region: region(source_location.start, source_location.end),
-    };
+fn location(root: &Path, Location { path, start, end }: &Location) -> SarifLocation {
+    let physical_location = PhysicalLocation { artifact_location: artifact(root, path), region: region(*start, *end) };
     SarifLocation { id: None, physical_location, message: None }
 }
 

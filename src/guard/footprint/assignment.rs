@@ -42,20 +42,13 @@ impl Designator {
                 _ => return None,
             }
             bounds.extend(shape.iter().flat_map(|shape| &shape.bounds).map(|dimension| {
-                SymbolicSubscript::Section(
-                    dimension.lower.map(TextualSum::constant),
-                    dimension.upper.map(TextualSum::constant),
-                    None,
-                )
+                let [lower, upper] = [dimension.lower, dimension.upper].map(|bound| bound.map(TextualSum::constant));
+                SymbolicSubscript::Section(lower, upper, None)
             }));
             bounds.resize(subscripts.len(), full_section.clone());
         }
-        Some(Designator {
-            name: names.join("%"),
-            subscripts,
-            bounds,
-            location: file.provenance(reference_span(reference)),
-        })
+        let location = file.provenance(reference_span(reference));
+        Some(Designator { name: names.join("%"), subscripts, bounds, location })
     }
 
     fn bound(&self, explicit_bound: Option<&TextualSum>, function: &str, dimension: usize) -> TextualSum {
@@ -66,11 +59,8 @@ impl Designator {
     pub(super) fn indices(&self) -> Vec<SymbolicSubscript> {
         let complete = |(dimension, subscript): (usize, &SymbolicSubscript)| {
             let SymbolicSubscript::Section(first, last, stride) = subscript else { return subscript.clone() };
-            triplet(
-                self.bound(first.as_ref(), "lbound", dimension),
-                self.bound(last.as_ref(), "ubound", dimension),
-                stride.clone(),
-            )
+            let first = self.bound(first.as_ref(), "lbound", dimension);
+            triplet(first, self.bound(last.as_ref(), "ubound", dimension), stride.clone())
         };
         self.subscripts.iter().enumerate().map(complete).collect()
     }

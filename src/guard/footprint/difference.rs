@@ -24,14 +24,8 @@ pub struct FootprintChange {
 }
 
 impl FootprintChange {
-    fn new(
-        rule: &'static Rule,
-        provenance: &Provenance,
-        message: String,
-        remark: String,
-        difference: Vec<String>,
-    ) -> Self {
-        let mut finding = Finding::new(rule, provenance.location(), message);
+    fn new(rule: &'static Rule, site: &Provenance, message: String, remark: String, difference: Vec<String>) -> Self {
+        let mut finding = Finding::new(rule, site.location(), message);
         finding.add_remark(remark);
         FootprintChange { finding, difference }
     }
@@ -57,9 +51,8 @@ fn displayed_indices(statement: &Footprint, array: &str, indices: &[SymbolicSubs
         indices.iter().map(|index| swept_over_origins(index, &statement.target_subscripts)).collect();
     for (dimension, index) in indices.iter_mut().enumerate() {
         let is_array_bound = |bound: &TextualSum, function| {
-            [array, &statement.target]
-                .iter()
-                .any(|array| *bound == TextualSum::atom(inquiry_atom(function, array, dimension)))
+            let arrays = [array, &statement.target];
+            arrays.iter().any(|array| *bound == TextualSum::atom(inquiry_atom(function, array, dimension)))
         };
         if let SymbolicSubscript::Section(lower, upper, _) = index {
             lower.take_if(|lower| is_array_bound(lower, "lbound"));
@@ -73,12 +66,10 @@ fn displayed_indices(statement: &Footprint, array: &str, indices: &[SymbolicSubs
 fn merging_key(old_texts: Vec<String>, new_texts: Vec<String>) -> Vec<String> {
     let [old, new] =
         [&old_texts, &new_texts].map(|texts| texts.iter().flat_map(|text| names_in(text)).collect::<BTreeSet<_>>());
+    let renamed = |text: &str, from: &str, to: &str| replace_names(text, &|name| (name == from).then(|| to.to_owned()));
     if let (Some(&from), Some(&to)) = (old.difference(&new).next(), new.difference(&old).next())
         && to.starts_with(char::is_alphabetic)
-        && old_texts
-            .iter()
-            .map(|text| replace_names(text, &|name| (name == from).then(|| to.to_owned())))
-            .eq(new_texts.iter().cloned())
+        && old_texts.iter().map(|text| renamed(text, from, to)).eq(new_texts.iter().cloned())
     {
         return vec![from.to_owned(), to.to_owned()];
     }
@@ -101,7 +92,8 @@ pub(super) fn compare_pair(old: &Footprint, new: &Footprint, unpaired: &TargetFo
     changes.into_iter().flatten().collect()
 }
 
-/// Extends the range of `main` towards that of `counterpart` by the iterations that were peeled off, and also returns these.
+/// Extends the range of `main` towards that of `counterpart` by the iterations that were peeled off, and also returns
+/// these.
 fn with_peeled_iterations<'f>(
     main: &Footprint,
     counterpart: &Footprint,
@@ -110,12 +102,9 @@ fn with_peeled_iterations<'f>(
     let (mut extended, mut parts) = (main.clone(), Vec::new());
     let has_same_arrays =
         |part: &&Footprint| [main, counterpart].iter().any(|footprint| footprint.read_arrays() == part.read_arrays());
-    while let Some((part, (dimension, union))) = unpaired.iter().filter(has_same_arrays).find_map(|part| {
-        Some((
-            part,
-            adjacent_union(part, &extended)
-                .filter(|(dimension, _)| extended.range[*dimension] != counterpart.range[*dimension])?,
-        ))
+    while let Some((part, dimension, union)) = unpaired.iter().filter(has_same_arrays).find_map(|part| {
+        let (dimension, union) = adjacent_union(part, &extended)?;
+        (extended.range[dimension] != counterpart.range[dimension]).then_some((part, dimension, union))
     }) && parts.len() < unpaired.len()
     {
         extended.range[dimension] = union;
@@ -127,18 +116,14 @@ fn with_peeled_iterations<'f>(
 /// Compares the ranges that two assignments write, or two sets of bounds.
 fn compare_ranges(old: &Footprint, new: &Footprint) -> Option<FootprintChange> {
     // An assumed shape or size agrees with any upper bound.
-    let is_same_range =
-        |old_range: &SymbolicSubscript, new_range: &SymbolicSubscript| match old_range.upper().and(new_range.upper()) {
-            Some(_) => {
-                old_range == new_range
-                    || range_ends(old_range).is_some_and(|old_ends| Some(old_ends) == range_ends(new_range))
-            }
-            None => old_range.lower() == new_range.lower(),
-        };
-    let changed_dimensions: Vec<usize> = (0..new.range.len())
+    let is_same_range = |old: &SymbolicSubscript, new: &SymbolicSubscript| match old.upper().and(new.upper()) {
+        Some(_) => old == new || range_ends(old).is_some_and(|ends| Some(ends) == range_ends(new)),
+        None => old.lower() == new.lower(),
+    };
+    let changed: Vec<usize> = (0..new.range.len())
         .filter(|&dimension| !is_same_range(&old.range[dimension], &new.range[dimension]))
         .collect();
-    if changed_dimensions.is_empty() {
+    if changed.is_empty() {
         return None;
     }
     let [old_range, new_range] =
@@ -148,18 +133,16 @@ fn compare_ranges(old: &Footprint, new: &Footprint) -> Option<FootprintChange> {
     let remark =
         format!("was {}, now {}{conditions}", subscripts_text(Some(&old_range)), subscripts_text(Some(&new_range)));
     let [old_texts, new_texts] = [old_range, new_range]
-        .map(|range| changed_dimensions.iter().map(|&dimension| range[dimension].to_string()).collect::<Vec<_>>());
+        .map(|range| changed.iter().map(|&dimension| range[dimension].to_string()).collect::<Vec<_>>());
     let difference = [merging_key(old_texts, new_texts), vec![verb.to_owned()]].concat();
     let change =
         FootprintChange::new(&RANGE_CHANGED, &new.location, format!("'{}' {verb}", new.target), remark, difference);
-    Some(change.with_citations(
-        changed_dimensions.iter().filter_map(|&dimension| new.loops[dimension].as_ref()),
-        "the range comes from this loop",
-    ))
+    let loops = changed.iter().filter_map(|&dimension| new.loops[dimension].as_ref());
+    Some(change.with_citations(loops, "the range comes from this loop"))
 }
 
-/// Returns the reads of `footprint` that `counterpart` lacks. A read may have moved to one of the `unpaired` assignments, as when a
-/// sum is split into two statements.
+/// Returns the reads of `footprint` that `counterpart` lacks. A read may have moved to one of the `unpaired`
+/// assignments, as when a sum is split into two statements.
 fn unmatched_reads(
     footprint: &Footprint,
     counterpart: &Footprint,
@@ -172,21 +155,15 @@ fn unmatched_reads(
         unpaired.iter().filter(|part| part.region_hash == counterpart.region_hash && part.range == counterpart.range);
     let matched: FxHashSet<_> =
         parts.chain([counterpart]).flat_map(|part| part.reads_for_comparison(footprint).into_keys()).map(key).collect();
-    footprint
-        .reads_for_comparison(counterpart)
-        .into_iter()
-        .filter(|(read, _)| !matched.contains(&key(read.clone())))
-        .collect()
+    let reads = footprint.reads_for_comparison(counterpart);
+    reads.into_iter().filter(|(read, _)| !matched.contains(&key(read.clone()))).collect()
 }
 
 /// Returns whether the reads are equal, or only follow a fixed index of the target: `a(2) = b(2)` became `a(3) = b(3)`.
 fn has_same_offsets(old: &Footprint, new: &Footprint) -> bool {
     let follow_target = |index: &SymbolicSubscript| {
-        old.range
-            .iter()
-            .position(|old_index| old_index == index)
-            .map_or(index, |dimension| &new.range[dimension])
-            .clone()
+        let dimension = old.range.iter().position(|old_index| old_index == index);
+        dimension.map_or(index, |dimension| &new.range[dimension]).clone()
     };
     old.reads == new.reads
         || old.reads.keys().map(|read| read.map(follow_target)).collect::<BTreeSet<_>>().iter().eq(new.reads.keys())
@@ -194,22 +171,21 @@ fn has_same_offsets(old: &Footprint, new: &Footprint) -> bool {
 
 /// Compares the reads of two assignments. An array that was only added, or only removed, is not reported.
 fn compare_reads(old: &Footprint, new: &Footprint, unpaired: &TargetFootprints) -> Option<FootprintChange> {
-    let (mut lost_reads, mut gained) =
-        (unmatched_reads(old, new, &unpaired.new), unmatched_reads(new, old, &unpaired.old));
+    let (mut lost, mut gained) = (unmatched_reads(old, new, &unpaired.new), unmatched_reads(new, old, &unpaired.old));
     let shared = &old.read_arrays() & &new.read_arrays();
     let is_shared = |read: &ElementRead| shared.contains(read.name.as_str());
-    if lost_reads.is_empty() || gained.is_empty() {
-        lost_reads.retain(|read, _| is_shared(read));
+    if lost.is_empty() || gained.is_empty() {
+        lost.retain(|read, _| is_shared(read));
         gained.retain(|read, _| is_shared(read));
     }
-    if lost_reads.is_empty() && gained.is_empty() || has_same_offsets(old, new) {
+    if lost.is_empty() && gained.is_empty() || has_same_offsets(old, new) {
         return None;
     }
     let [old_arrays, new_arrays] =
-        [&lost_reads, &gained].map(|reads| reads.keys().map(|read| read.name.as_str()).collect::<FxHashSet<_>>());
+        [&lost, &gained].map(|reads| reads.keys().map(|read| read.name.as_str()).collect::<FxHashSet<_>>());
     let (dropped, added) = (&old_arrays - &new_arrays, &new_arrays - &old_arrays);
     let names = |names: &FxHashSet<&str>| quoted_list(names.iter().map(ToString::to_string));
-    let has_same_indices = lost_reads.keys().map(|read| &read.indices).eq(gained.keys().map(|read| &read.indices));
+    let has_same_indices = lost.keys().map(|read| &read.indices).eq(gained.keys().map(|read| &read.indices));
     let is_replaced = has_same_indices || !dropped.is_subset(&shared) || !added.is_subset(&shared);
     let message = if is_replaced && !dropped.is_empty() && !added.is_empty() {
         format!("'{}' reads {} in place of {}", new.target, names(&added), names(&dropped))
@@ -221,11 +197,11 @@ fn compare_reads(old: &Footprint, new: &Footprint, unpaired: &TargetFootprints) 
     let text = |read: &ElementRead| {
         format!("{}{}", read.name, subscripts_text(Some(&displayed_indices(new, &read.name, &read.indices))))
     };
-    let sides = [("no longer", &lost_reads), (if lost_reads.is_empty() { "now also" } else { "now" }, &gained)];
+    let sides = [("no longer", &lost), (if lost.is_empty() { "now also" } else { "now" }, &gained)];
     let sides = sides.iter().filter(|(_, reads)| !reads.is_empty());
     let remark: Vec<_> =
         sides.map(|(words, reads)| format!("{words} {}", quoted_list(reads.keys().map(text)))).collect();
-    let difference = merging_key(lost_reads.keys().map(text).collect(), gained.keys().map(text).collect());
+    let difference = merging_key(lost.keys().map(text).collect(), gained.keys().map(text).collect());
     // An array that only lost offsets has no new read to point at.
     let remaining =
         new.reads.iter().find(|(read, _)| dropped.contains(read.name.as_str())).map(|(_, provenance)| provenance);
@@ -239,17 +215,9 @@ fn compare_reads(old: &Footprint, new: &Footprint, unpaired: &TargetFootprints) 
 pub(super) fn compare_calls(old: &Footprint, new: &Footprint, bounds: &[String]) -> Option<FootprintChange> {
     let (mut provenances, mut difference) = (Vec::new(), Vec::new());
     for (new_argument, provenance) in new.reads.iter().filter(|(argument, _)| bounds.contains(&argument.name)) {
-        if let Some(old_argument) = old
-            .reads
-            .keys()
-            .find(|candidate| candidate.name == new_argument.name && candidate.indices != new_argument.indices)
-        {
-            difference.push(format!(
-                "'{}' was '{}', now '{}'",
-                new_argument.name,
-                old_argument.indices.first()?,
-                new_argument.indices.first()?
-            ));
+        let ElementRead { name, indices, .. } = new_argument;
+        if let Some(old_argument) = old.reads.keys().find(|old| old.name == *name && old.indices != *indices) {
+            difference.push(format!("'{name}' was '{}', now '{}'", old_argument.indices.first()?, indices.first()?));
             provenances.push(provenance);
         }
     }
@@ -267,36 +235,21 @@ pub(super) fn check_temporary(array: &str, footprints: &[Footprint]) -> Option<F
         for (read, provenance) in reader.reads.iter().filter(|(read, _)| read.name == array && read.region_hash == 0) {
             let read_range = read.map(|index| swept_over_origins(index, &reader.range)).indices;
             let excess = |writer: &Footprint, dimension: usize, is_below: bool| {
-                let (written_ends, read_ends) =
-                    (range_ends(writer.range.get(dimension)?)?, range_ends(&read_range[dimension])?);
-                if is_below {
-                    written_ends.0.distance_from(read_ends.0)
-                } else {
-                    read_ends.1.distance_from(written_ends.1)
-                }
+                let (written, read) = (range_ends(writer.range.get(dimension)?)?, range_ends(&read_range[dimension])?);
+                if is_below { written.0.distance_from(read.0) } else { read.1.distance_from(written.1) }
             };
             let exceeds =
                 |dimension, is_below| writers.iter().all(|writer| excess(writer, dimension, is_below) > Some(0));
-            let Some(dimension) =
-                (0..read_range.len()).find(|&dimension| exceeds(dimension, true) || exceeds(dimension, false))
-            else {
-                continue;
-            };
+            let is_exceeded = |&dimension: &usize| exceeds(dimension, true) || exceeds(dimension, false);
+            let Some(dimension) = (0..read_range.len()).find(is_exceeded) else { continue };
             let message =
                 format!("The new array '{array}' is written for a smaller range than '{}' reads", reader.target);
-            let [written_range, read_range] =
-                [displayed_indices(first, array, &first.range), displayed_indices(reader, array, &read_range)];
-            let remark = format!(
-                "written for {}, read for {}",
-                subscripts_text(Some(&written_range)),
-                subscripts_text(Some(&read_range))
-            );
+            let written = subscripts_text(Some(&displayed_indices(first, array, &first.range)));
+            let read = subscripts_text(Some(&displayed_indices(reader, array, &read_range)));
+            let remark = format!("written for {written}, read for {read}");
             let change = FootprintChange::new(&RANGE_CHANGED, &first.location, message, remark, vec![array.to_owned()]);
-            return Some(
-                change
-                    .with_citations(first.loops[dimension].iter(), "the range comes from this loop")
-                    .with_citations([provenance].into_iter(), "read here"),
-            );
+            let change = change.with_citations(first.loops[dimension].iter(), "the range comes from this loop");
+            return Some(change.with_citations([provenance].into_iter(), "read here"));
         }
     }
     None

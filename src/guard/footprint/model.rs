@@ -60,11 +60,7 @@ pub(super) struct ElementRead {
 
 impl ElementRead {
     pub(super) fn map(&self, change: impl Fn(&SymbolicSubscript) -> SymbolicSubscript) -> Self {
-        ElementRead {
-            name: self.name.clone(),
-            indices: self.indices.iter().map(change).collect(),
-            region_hash: self.region_hash,
-        }
+        ElementRead { name: self.name.clone(), indices: self.indices.iter().map(change).collect(), ..*self }
     }
 
     pub(super) fn text(&self) -> String {
@@ -88,10 +84,8 @@ impl Footprint {
             single.cloned().unwrap_or_else(|| SymbolicSubscript::Index(TextualSum::atom(origin_atom(dimension))))
         };
         let values: Vec<_> = self.range.iter().zip(&other.range).enumerate().map(value).collect();
-        self.reads
-            .iter()
-            .map(|(read, provenance)| (read.map(|index| swept_over_origins(index, &values)), provenance.clone()))
-            .collect()
+        let swept = |read: &ElementRead| read.map(|index| swept_over_origins(index, &values));
+        self.reads.iter().map(|(read, provenance)| (swept(read), provenance.clone())).collect()
     }
 
     /// Returns the names of the arrays that are read.

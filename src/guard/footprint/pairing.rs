@@ -67,11 +67,8 @@ impl TargetFootprints {
 
     fn take_equal(&mut self, region: &dyn Fn(u64) -> Option<u64>) -> Vec<(Footprint, Footprint)> {
         let key = |footprint: &Footprint| {
-            (
-                region(footprint.region_hash),
-                footprint.range.clone(),
-                Vec::from_iter(footprint.reads_for_comparison(footprint).into_keys()),
-            )
+            let reads = Vec::from_iter(footprint.reads_for_comparison(footprint).into_keys());
+            (region(footprint.region_hash), footprint.range.clone(), reads)
         };
         let mut unmatched: FxHashMap<_, VecDeque<_>> = FxHashMap::default();
         for (position, old) in self.old.drain(..).enumerate() {
@@ -126,12 +123,10 @@ fn join_adjacent(footprints: &mut Vec<Footprint>) {
 
 fn joined(first: &Footprint, second: &Footprint) -> Option<Footprint> {
     let (dimension, union) = adjacent_union(first, second)?;
-    let mut joined_footprint = [first, second]
-        .into_iter()
-        .find(|part| matches!(part.range[dimension], SymbolicSubscript::Section(..)))?
-        .clone();
-    joined_footprint.range[dimension] = union;
-    (first.reads_for_comparison(second) == second.reads_for_comparison(first)).then_some(joined_footprint)
+    let is_section = |part: &&Footprint| matches!(part.range[dimension], SymbolicSubscript::Section(..));
+    let mut joined = [first, second].into_iter().find(is_section)?.clone();
+    joined.range[dimension] = union;
+    (first.reads_for_comparison(second) == second.reads_for_comparison(first)).then_some(joined)
 }
 
 /// Returns the only dimension in which two assignments of one region differ, and the union of their ranges there, if
@@ -140,9 +135,7 @@ pub(super) fn adjacent_union(first: &Footprint, second: &Footprint) -> Option<(u
     let is_comparable = first.kind == FootprintKind::Assignment
         && first.region_hash == second.region_hash
         && first.range.len() == second.range.len();
-    let mut differing_dimensions =
-        first.range.iter().zip(&second.range).enumerate().filter(|(_, (left, right))| left != right);
-    let (dimension, (left, right)) =
-        differing_dimensions.next().filter(|_| is_comparable && differing_dimensions.next().is_none())?;
+    let mut differing = first.range.iter().zip(&second.range).enumerate().filter(|(_, (left, right))| left != right);
+    let (dimension, (left, right)) = differing.next().filter(|_| is_comparable && differing.next().is_none())?;
     Some((dimension, contiguous_union(left, right)?))
 }

@@ -38,12 +38,8 @@ pub(crate) fn record_footprints(view: &FileView<'_>, units: &mut [UnitSnapshot])
             let unit = by_name.entry(name).or_default();
             let known_locations: FxHashSet<_> =
                 unit.footprints.iter().map(|footprint| footprint.location.location()).collect();
-            unit.footprints.extend(
-                footprints
-                    .footprints
-                    .into_iter()
-                    .filter(|footprint| !known_locations.contains(&footprint.location.location())),
-            );
+            let is_new = |footprint: &Footprint| !known_locations.contains(&footprint.location.location());
+            unit.footprints.extend(footprints.footprints.into_iter().filter(is_new));
             unit.text_hashes.extend(footprints.text_hashes);
             unit.temporaries.extend(footprints.temporaries);
             unit.constants = footprints.constants.into_iter().chain(std::mem::take(&mut unit.constants)).collect();
@@ -80,18 +76,13 @@ fn configuration_footprints(file: &FileRecorder<'_>) -> Vec<(String, UnitFootpri
         let mut recorder = UnitRecorder { values: &values, shapes: &mut shapes, arrays: BTreeSet::new(), footprints };
         values.flow.statements.indices().for_each(|position| recorder.record_statement(position));
         recorder.record_assignments();
-        units.push((
-            unit,
-            recorder.arrays,
-            UnitFootprints { constants: values.constants.take(), ..recorder.footprints },
-        ));
+        let footprints = UnitFootprints { constants: values.constants.take(), ..recorder.footprints };
+        units.push((unit, recorder.arrays, footprints));
     }
     for (_, arrays, footprints) in &mut units {
         for array in arrays.iter() {
-            let unique_bounds = shapes
-                .get(array)
-                .filter(|array_shapes| array_shapes.len() == 1)
-                .and_then(|bounds| bounds.iter().next());
+            let unique_bounds =
+                shapes.get(array).filter(|bounds| bounds.len() == 1).and_then(|bounds| bounds.iter().next());
             footprints.bounds.extend(unique_bounds.map(|bounds| (array.1.clone(), bounds.clone())));
         }
     }
@@ -125,11 +116,8 @@ impl UnitRecorder<'_, '_> {
             let variable = symbol.map(|symbol| file.resolved.symbol(symbol));
             let is_fixed = variable.is_some_and(|variable| !variable.is_allocatable && !variable.is_pointer);
             if is_fixed || subscripts.iter().any(|bounds| bounds.upper().is_some()) {
-                self.record_bounds(
-                    position,
-                    symbol,
-                    Designator { name, subscripts, bounds: Vec::new(), location: file.provenance(entity.span) },
-                );
+                let array = Designator { name, subscripts, bounds: Vec::new(), location: file.provenance(entity.span) };
+                self.record_bounds(position, symbol, array);
             }
         }
         walk_references(&file.tree.names, kind, &mut |reference, access| {
@@ -185,37 +173,32 @@ impl UnitRecorder<'_, '_> {
             .collect();
         let (scalars, arrays): (Vec<_>, Vec<_>) =
             assignments.iter().partition(|(_, assignment)| assignment.target.subscripts.is_empty());
-        let (mut visited_positions, mut footprints) = (FxHashSet::default(), BTreeMap::new());
+        let (mut visited, mut footprints) = (FxHashSet::default(), BTreeMap::new());
         for (&root, EvaluatedAssignment { target, region, .. }) in arrays.into_iter().chain(scalars.into_iter().rev()) {
-            if !visited_positions.contains(&root) {
-                let reads = self.reads_through_scalars(&assignments, root, &mut visited_positions);
-                footprints.insert(
-                    root,
-                    self.footprint(&target.name, &target.indices(), region, reads, target.location.clone()),
-                );
+            if !visited.contains(&root) {
+                let reads = self.reads_through_scalars(&assignments, root, &mut visited);
+                let footprint = self.footprint(&target.name, &target.indices(), region, reads, target.location.clone());
+                footprints.insert(root, footprint);
             }
         }
-        self.footprints.footprints.extend(
-            footprints.into_values().filter(|footprint| !footprint.range.is_empty() || !footprint.reads.is_empty()),
-        );
+        footprints.retain(|_, footprint| !footprint.range.is_empty() || !footprint.reads.is_empty());
+        self.footprints.footprints.extend(footprints.into_values());
     }
 
-    /// Returns the reads that flow into the assignment `root`, and adds their statements to `visited_positions`. A scalar that
+    /// Returns the reads that flow into the assignment `root`, and adds their statements to `visited`. A scalar that
     /// is set later in the root's loop carries the reads of the previous iteration.
     fn reads_through_scalars(
         &self,
         assignments: &BTreeMap<FlowPosition, EvaluatedAssignment>,
         root: FlowPosition,
-        visited_positions: &mut FxHashSet<FlowPosition>,
+        visited: &mut FxHashSet<FlowPosition>,
     ) -> Vec<(ElementRead, Provenance)> {
         let loops = &self.values.flow.loops;
         let step = loops.innermost(root).and_then(|id| loops.loops[id].variables.first()?.change_over(-1));
         let counter = self.values.active_counters(root).next().map(counter_atom).zip(step);
         let previous = |atom: &str| {
-            counter
-                .as_ref()
-                .filter(|(counter_name, _)| counter_name == atom)
-                .map(|(counter_name, offset)| shifted(&TextualSum::atom(counter_name.clone()), *offset))
+            let (counter, offset) = counter.as_ref().filter(|(counter, _)| counter == atom)?;
+            Some(shifted(&TextualSum::atom(counter.clone()), *offset))
         };
         let (mut reads, mut seen, mut pending) = (Vec::new(), FxHashSet::default(), VecDeque::from([(root, false)]));
         while let Some((position, is_carried)) = pending.pop_front()
@@ -224,16 +207,13 @@ impl UnitRecorder<'_, '_> {
             let Some(source) = assignments.get(&position).filter(|_| seen.insert((position, is_carried))) else {
                 continue;
             };
-            visited_positions.insert(position);
-            let region = if source.region.conditions_hash == assignments[&root].region.conditions_hash {
-                0
-            } else {
-                source.region.conditions_hash
-            };
+            visited.insert(position);
+            let hash = source.region.conditions_hash;
+            let region_hash = if hash == assignments[&root].region.conditions_hash { 0 } else { hash };
             for (read, provenance) in &source.reads {
                 let read =
                     if is_carried { read.map(|index| substituted_subscript(index, &previous)) } else { read.clone() };
-                reads.push((ElementRead { region_hash: region, ..read }, provenance.clone()));
+                reads.push((ElementRead { region_hash, ..read }, provenance.clone()));
             }
             let carries = |next: FlowPosition| next > root && loops.innermost(next) == loops.innermost(root);
             pending.extend(source.scalar_sources.iter().map(|&next| (next, is_carried || carries(next))));
@@ -248,7 +228,7 @@ impl UnitRecorder<'_, '_> {
         indices: &[SymbolicSubscript],
         region: &GuardedRegion,
         reads: Vec<(ElementRead, Provenance)>,
-        provenance: Provenance,
+        location: Provenance,
     ) -> Footprint {
         let (values, file) = (self.values, self.values.file);
         let origins = solved_for_origins(indices);
@@ -279,21 +259,17 @@ impl UnitRecorder<'_, '_> {
         };
         // If several statements read an element, the location nearest to the assignment is retained.
         let reads = reads.into_iter().rev();
+        let reads = reads.map(|(read, provenance)| (read.map(|index| without_counters(index, None)), provenance));
+        let range = indices.iter().enumerate().map(|(dimension, index)| without_counters(index, Some(dimension)));
         Footprint {
             kind: FootprintKind::Assignment,
             target: target.to_owned(),
-            range: indices
-                .iter()
-                .enumerate()
-                .map(|(dimension, index)| without_counters(index, Some(dimension)))
-                .collect(),
+            range: range.collect(),
             target_subscripts: indices.iter().map(|index| substituted_subscript(index, &counter_name)).collect(),
             loops: indices.iter().map(header).collect(),
-            reads: reads
-                .map(|(read, provenance)| (read.map(|index| without_counters(index, None)), provenance))
-                .collect(),
+            reads: reads.collect(),
             region_hash: region.residual_hash,
-            location: provenance,
+            location,
         }
     }
 }
@@ -307,9 +283,8 @@ fn solved_for_origins(indices: &[SymbolicSubscript]) -> FxHashMap<String, (usize
         let varying = index.terms().filter_map(|(atom, sign)| Some((counters_in(atom).pop_last()?, atom, sign)));
         if let Some((_, atom, sign @ (1 | -1))) = varying.max() {
             let excess = plus_scaled(&TextualSum::atom(origin_atom(dimension)), -1, index);
-            solved
-                .entry(atom.clone())
-                .or_insert((dimension, plus_scaled(&TextualSum::atom(atom.clone()), sign, &excess)));
+            let solution = plus_scaled(&TextualSum::atom(atom.clone()), sign, &excess);
+            solved.entry(atom.clone()).or_insert((dimension, solution));
         }
     }
     solved

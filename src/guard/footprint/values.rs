@@ -74,8 +74,8 @@ impl<'t> UnitValues<'t> {
         effects.uses.sort_unstable();
         effects.uses.dedup_by_key(|variable_use| (variable_use.position, variable_use.variable));
         let flow = unit_flow(tree, resolved, unit, statements, effects);
-        let (counters, constants, assigned) = Default::default();
-        let mut values = UnitValues { file, flow, counters, constants, assigned_values: assigned };
+        let (counters, constants, assigned_values) = Default::default();
+        let mut values = UnitValues { file, flow, counters, constants, assigned_values };
         for position in values.flow.statements.indices() {
             values.open_loops(position);
             values.assigned_values.extend(values.index_value(position).map(|value| (position, value)));
@@ -100,11 +100,8 @@ impl<'t> UnitValues<'t> {
     fn open_loops(&mut self, header: FlowPosition) {
         let kind = &self.statement(header).kind;
         let mut open = |name, first, last, step: Option<&Expression>| {
-            let range = triplet(
-                self.evaluate(header, first),
-                self.evaluate(header, last),
-                step.map(|step| self.evaluate(header, step)),
-            );
+            let evaluate = |expression: &Expression| self.evaluate(header, expression);
+            let range = triplet(evaluate(first), evaluate(last), step.map(evaluate));
             self.counters.push(Counter { name, header, range });
         };
         if let StatementKind::Do { control: DoControl::Counted { variable, lower, upper, step }, .. } = kind
@@ -154,10 +151,7 @@ impl<'t> UnitValues<'t> {
         if reaching.is_none() {
             limits::report!(MAX_DEFINITIONS);
         }
-        reaching
-            .into_iter()
-            .flatten()
-            .map(|reaching_definition| self.flow.effects.definitions[reaching_definition.definition])
+        reaching.into_iter().flatten().map(|reached| self.flow.effects.definitions[reached.definition])
     }
 
     /// Returns whether a variable has no value on entry to the unit.
@@ -189,11 +183,7 @@ impl<'t> UnitValues<'t> {
         let part_text = |part: &Part| {
             let items = part.lists.iter().flat_map(|list| &list.items);
             let items: Vec<_> = items.map(|item| self.evaluate_subscript(position, item)).collect();
-            format!(
-                "{}{}",
-                self.file.text(part.name.name),
-                subscripts_text(part.lists.first().map(|_| items.as_slice()))
-            )
+            self.file.text(part.name.name).to_owned() + &subscripts_text(part.lists.first().map(|_| items.as_slice()))
         };
         reference.parts.iter().map(part_text).collect::<Vec<_>>().join("%")
     }

@@ -50,23 +50,18 @@ pub(crate) fn compare(
             assumed.sort_unstable();
             result.renamings.push(format!("assumed in '{}': {}", units[1].name, assumed.join(", ")));
         }
-        let reshaped =
+        let reshaped_arrays =
             arrays_of(units[1]).filter(|(_, array)| arrays.is_changed(array)).map(|(name, _)| name).collect();
-        result.changes.push(
-            UnitVersions { units, old: &renamed_footprints(old, &names), new, reshaped_arrays: reshaped, calls }
-                .changes(),
-        );
+        let old = &renamed_footprints(old, &names);
+        result.changes.push(UnitVersions { units, old, new, reshaped_arrays, calls }.changes());
     }
     result
 }
 
 /// Returns the local and the qualified name of each array that a unit declares or uses.
 fn arrays_of(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &str)> {
-    let used_arrays = unit
-        .statements
-        .iter()
-        .flat_map(|statement| &statement.uses)
-        .map(|array_use| (&*array_use.name, &*array_use.array));
+    let uses = unit.statements.iter().flat_map(|statement| &statement.uses);
+    let used_arrays = uses.map(|array_use| (&*array_use.name, &*array_use.array));
     unit.arrays.iter().map(|declared| (unqualified_name(&declared.array), declared.array.as_str())).chain(used_arrays)
 }
 
@@ -121,19 +116,17 @@ struct UnitVersions<'a, 's> {
 impl UnitVersions<'_, '_> {
     fn changes(&self) -> Vec<FootprintChange> {
         let inquiries = self.inquiry_values();
-        let (old, new) = (
-            self.comparable_footprints(self.old, self.new, &inquiries),
-            self.comparable_footprints(self.new, self.old, &inquiries),
-        );
+        let old = self.comparable_footprints(self.old, self.new, &inquiries);
+        let new = self.comparable_footprints(self.new, self.old, &inquiries);
         let added = self.new.temporaries.iter().filter(|array| !self.old.bounds.contains_key(*array));
         let mut changes: Vec<_> = added.filter_map(|array| difference::check_temporary(array, &new)).collect();
         let mut targets: BTreeMap<_, TargetFootprints> = BTreeMap::new();
-        old.into_iter().for_each(|footprint| {
-            targets.entry((footprint.kind, footprint.target.clone())).or_default().old.push(footprint)
-        });
-        new.into_iter().for_each(|footprint| {
-            targets.entry((footprint.kind, footprint.target.clone())).or_default().new.push(footprint)
-        });
+        for footprint in old {
+            targets.entry((footprint.kind, footprint.target.clone())).or_default().old.push(footprint);
+        }
+        for footprint in new {
+            targets.entry((footprint.kind, footprint.target.clone())).or_default().new.push(footprint);
+        }
         for ((kind, target), mut rest) in targets {
             if kind == FootprintKind::Call {
                 changes.extend(self.changed_arguments(&target, rest));
@@ -153,10 +146,8 @@ impl UnitVersions<'_, '_> {
             rename_reads(call, |position| Some(renamed_text(dummy_name(old_callee, position)?, &names)))
         });
         calls.new.iter_mut().for_each(|call| rename_reads(call, |position| dummy_name(new_callee, position).cloned()));
-        self.pair_footprints(&mut calls)
-            .iter()
-            .filter_map(|(old, new)| difference::compare_calls(old, new, &new_callee.bound_dummies))
-            .collect()
+        let pairs = self.pair_footprints(&mut calls);
+        pairs.iter().filter_map(|(old, new)| difference::compare_calls(old, new, &new_callee.bound_dummies)).collect()
     }
 
     /// Returns the values of LBOUND, UBOUND and SIZE. Both versions use the same values, so that new bounds are
