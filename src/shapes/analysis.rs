@@ -59,10 +59,8 @@ pub struct Shapes {
 impl Shapes {
     /// Sets the model of the whole program, which may be shared with other analyses.
     pub fn set_program(&mut self, program: Arc<ProgramModel>) {
-        self.cache = program
-            .cache
-            .as_ref()
-            .map(|cache| cache.with_variant(&(self.options.solver, self.options.report_possible)));
+        let variant = (self.options.solver, self.options.report_possible);
+        self.cache = program.cache.as_ref().map(|cache| cache.with_variant(&variant));
         self.program = program;
     }
 
@@ -105,8 +103,7 @@ impl Analysis for Shapes {
     }
 
     fn prepare(&mut self, collector: &mut Collector<'_, '_>) {
-        let program = ProgramModel::new(collector);
-        self.set_program(Arc::new(program));
+        self.set_program(Arc::new(ProgramModel::new(collector)));
     }
 
     fn dependencies(&self, view: &FileView<'_>) -> Vec<PathBuf> {
@@ -114,14 +111,9 @@ impl Analysis for Shapes {
     }
 
     fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileShapeSummary>) -> FileShapeSummary {
-        let ShapeOptions { solver, report_possible: possible, rules, .. } = self.options;
-        let request = FileRequest {
-            solver,
-            answers: self.answers.clone(),
-            facts: self.facts(view),
-            report_possible: possible,
-            dump: false,
-        };
+        let ShapeOptions { solver, report_possible, rules, .. } = self.options;
+        let (answers, facts) = (self.answers.clone(), self.facts(view));
+        let request = FileRequest { solver, answers, facts, report_possible, dump: false };
         let summarise = || {
             let schedule = Schedule::new(view, &self.program, summaries);
             let results = schedule.run(schedule.new_components(), &request, self.cache.as_ref());
@@ -148,8 +140,8 @@ impl Analysis for Shapes {
         let (counts, procedures) = (file_shapes.counts, file_shapes.listed_procedures.clone());
         let mut findings = view.front_end_findings();
         findings.extend(file_shapes.findings(view, self.options.describe_reads));
-        let ShapeOptions { rules, levels, report_possible: possible, .. } = &self.options;
-        let was_run = |rule: &Rule| rule.is_reported_by(Self::NAME) && (rule.options.is_empty() || *possible);
+        let ShapeOptions { rules, levels, report_possible, .. } = &self.options;
+        let was_run = |rule: &Rule| rule.is_reported_by(Self::NAME) && (rule.options.is_empty() || *report_possible);
         let findings = Allowances::unsuppressed(&view.tree().source, *rules, levels, findings, was_run);
         ShapesOutcome { findings, counts, procedures }
     }

@@ -1,6 +1,6 @@
 //! Arguments that do not match their dummy arguments: shifted arrays (A007) and short strings (A008).
 
-use camfort_math::symbolic::{Condition, Term, constant, product, sum};
+use camfort_math::symbolic::{Condition, Term, constant, sum};
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{Expression, ExpressionKind, LiteralKind, Reference, StatementId};
 
@@ -10,6 +10,7 @@ use super::rules;
 use super::storage::has_same_layout;
 use crate::forward::{
     Amount, CallSubstitution, DimensionBounds, ExplicitArgument, Point, ProcedureCall, Subject, Tolerance,
+    extent_product,
 };
 
 impl ObligationCollector {
@@ -23,10 +24,8 @@ impl ObligationCollector {
         let ExplicitArgument { dummy, actual, extents, lower_bounds, .. } = argument;
         let dimensions = point.whole_array_dimensions(actual).filter(|dimensions| dimensions.len() == extents.len())?;
         // An array of one element is a placeholder for an argument that the call does not use.
-        if dimensions
-            .iter()
-            .all(|dimension| dimension.extent.as_ref().and_then(Term::as_constant).is_some_and(|extent| extent <= 1))
-        {
+        let constant_extent = |dimension: &DimensionBounds| dimension.extent.as_ref().and_then(Term::as_constant);
+        if dimensions.iter().all(|dimension| constant_extent(dimension).is_some_and(|extent| extent <= 1)) {
             return None;
         }
         let actual_extents = dimensions.iter().map(DimensionBounds::signed_extent).collect::<Option<Vec<_>>>()?;
@@ -44,49 +43,34 @@ impl ObligationCollector {
             harmless.push(Condition::all(is_unshifted));
             requirements.push(Condition::any(harmless));
         }
-        let intended_condition =
-            Some(Condition::all(requirements)).filter(|condition| *condition != Condition::True)?;
+        let harmless_if = Some(Condition::all(requirements)).filter(|condition| *condition != Condition::True)?;
         // A spare first plane is assumed to be harmless if the caller only passes the array to procedures.
         let leading = actual_extents.len() - 1;
         if actual_extents[..leading] == extents[..leading] && is_only_passed(point, actual) {
             return None;
         }
+        let variables = &point.unit.store.variables;
         let range = |lower: &Term, extent: &Term| {
-            let upper = point.unit.store.variables.text(&sum(lower, extent)?.checked_add_constant(-1)?);
-            Some(if lower.as_constant() == Some(1) {
-                upper
-            } else {
-                format!("{}:{upper}", point.unit.store.variables.text(lower))
-            })
+            let upper = variables.text(&sum(lower, extent)?.checked_add_constant(-1)?);
+            Some(if lower.as_constant() == Some(1) { upper } else { format!("{}:{upper}", variables.text(lower)) })
         };
-        let actual_bounds = dimensions
-            .iter()
-            .map(|dimension| range(&dimension.lower, &dimension.signed_extent()?))
-            .collect::<Option<Vec<_>>>()?;
+        let actual_bounds = dimensions.iter().zip(&actual_extents).map(|(bounds, extent)| range(&bounds.lower, extent));
         let dummy_bounds = lower_bounds.iter().zip(extents).map(|(lower, extent)| range(lower, extent));
         let array = point.text(actual.span);
         let message = format!(
             "'{array}' has the bounds ({}), but the dummy argument '{dummy}' has ({}), so the elements are shifted",
-            actual_bounds.join(","),
+            actual_bounds.collect::<Option<Vec<_>>>()?.join(","),
             dummy_bounds.collect::<Option<Vec<_>>>()?.join(",")
         );
         let has_elements = extents.iter().filter_map(|extent| Condition::at_most(&constant(1), extent));
         // Sizes are assumed to be above 1, except where the actual argument shows that 1 is meant.
-        let has_extent_one =
-            |dimension: &DimensionBounds| dimension.extent.as_ref().and_then(Term::as_constant) == Some(1);
         let trailing_dimensions = extents.iter().zip(dimensions.iter()).skip(1);
         let has_columns = trailing_dimensions
-            .filter(|(extent, actual_dimension)| extent.as_constant().is_none() && !has_extent_one(actual_dimension));
+            .filter(|(extent, bounds)| extent.as_constant().is_none() && constant_extent(bounds) != Some(1));
         let has_columns = has_columns.filter_map(|(extent, _)| Condition::at_most(&constant(2), extent));
         self.under_condition(Condition::all(has_elements.chain(has_columns)), |collector| {
-            let subjects = vec![array, dummy.to_string()];
-            if let Some(anomaly) = collector.record_anomaly(
-                &rules::DUMMY_BOUNDS_DIFFER,
-                actual.span,
-                intended_condition,
-                message,
-                subjects,
-            ) {
+            let (rule, subjects) = (&rules::DUMMY_BOUNDS_DIFFER, vec![array, dummy.to_string()]);
+            if let Some(anomaly) = collector.record_anomaly(rule, actual.span, harmless_if, message, subjects) {
                 anomaly.mitigation = (extents.len() == 1).then_some(Mitigation::VectorRoutine);
             }
         });
@@ -105,17 +89,11 @@ impl ObligationCollector {
             if let (Some(dummy_length), Some(actual)) = (dummy.string_length(), binding.actual_argument(position))
                 && let Some(length) = string_length(point, actual).filter(|&length| length < dummy_length)
             {
+                let passed = format!("argument {} of '{}' has the length", position + 1, callee.name);
+                let declared = format!("the dummy argument '{}' has the length", dummy.name);
                 let subject = Subject::Sizes {
-                    available: Amount::new(
-                        format!("argument {} of '{}' has the length", position + 1, callee.name),
-                        constant(length),
-                    )
-                    .with_quoted_code(callee.name.to_string()),
-                    required: Amount::new(
-                        format!("the dummy argument '{}' has the length", dummy.name),
-                        constant(dummy_length),
-                    )
-                    .with_quoted_code(dummy.name.to_string()),
+                    available: Amount::new(passed, constant(length)).with_quoted_code(&callee.name),
+                    required: Amount::new(declared, constant(dummy_length)).with_quoted_code(&dummy.name),
                 };
                 let accesses = binding.translate_accesses(point, &dummy.footprint);
                 let fit_conditions =
@@ -182,9 +160,9 @@ fn array_mentions<'t>(point: &Point<'_, 't>, array: &Reference) -> Vec<ArrayMent
 /// Returns whether a procedure deliberately views the storage of an array in another shape: the size of the dummy
 /// argument is that of the leading dimensions of the actual argument, or the dummy argument has only one row.
 fn is_reshaped(actual: &[Term], dummy: &[Term]) -> bool {
-    let size = |extents: &[Term]| extents.iter().try_fold(constant(1), |size, extent| product(&size, extent));
     let [rows, _, ..] = dummy else { return false };
-    let has_size = |rank: usize| size(&actual[..rank]).is_some_and(|leading| size(dummy) == Some(leading));
+    let has_size =
+        |rank: usize| extent_product(&actual[..rank]).is_some_and(|leading| extent_product(dummy) == Some(leading));
     rows.as_constant() == Some(1) || *rows != actual[0] && (1..=actual.len()).any(has_size)
 }
 

@@ -77,11 +77,8 @@ fn is_empty_problem(point: &mut Point<'_, '_>, arguments: &[&Expression]) -> boo
 /// Tests whether LAPACK is only asked for the sizes of its work arrays, given the arguments from LWORK to INFO. One
 /// length of -1 suffices for that.
 fn is_work_size_query(point: &mut Point<'_, '_>, arguments: &[&Expression]) -> bool {
-    arguments
-        .iter()
-        .rev()
-        .skip(1)
-        .any(|argument| point.is_integer(argument) && point.integer(argument).as_constant() == Some(-1))
+    let mut before_info = arguments.iter().rev().skip(1);
+    before_info.any(|argument| point.is_integer(argument) && point.integer(argument).as_constant() == Some(-1))
 }
 
 impl ObligationCollector {
@@ -119,13 +116,11 @@ impl ObligationCollector {
         if variable.in_common || variable.is_equivalenced {
             return None;
         }
-        let element = point.unit.code.resolved.type_of(point.unit.code.tree, point.statement, reference)?;
+        let element = point.type_of(reference)?;
         let count = point.integer(count);
         let has_type = is_complex(element) == procedure.trim_start_matches('i').starts_with(['c', 'z']);
         let required_size = match unit {
-            CountUnit::Datatype(position)
-                if covers_whole_element(&point.text(arguments.get(position)?.span), element) =>
-            {
+            CountUnit::Datatype(index) if covers_whole_element(&point.text(arguments.get(index)?.span), element) => {
                 count.clone()
             }
             CountUnit::Element if has_type => count.clone(),

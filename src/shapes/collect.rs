@@ -1,7 +1,9 @@
 //! Computes the shapes of expressions, and collects their shape and bounds obligations.
 
 use camfort_diagnostics::Rule;
-use camfort_math::symbolic::{Condition, Term, constant, difference, maximum, product, quotient, sum};
+use camfort_math::symbolic::{
+    Condition, SymbolicVariable, Term, any_variable, constant, difference, maximum, product, quotient, sum,
+};
 use camfort_semantics::flow::selector_of;
 use camfort_semantics::names::PartClass;
 use camfort_source::{Span, limits};
@@ -13,7 +15,7 @@ use camfort_syntax::{
 use super::rules;
 use crate::forward::{
     Anomaly, LoopRegionId, Obligation, Point, StatementObligations, Subject, Tolerance, constant_step, extent_between,
-    result_shape,
+    extent_product, result_shape, term_variables,
 };
 
 /// The maximum number of operands of `.and.` or `.or.` that guard a later operand individually. More are combined into
@@ -89,25 +91,17 @@ impl ObligationCollector {
         Condition::all(self.guard.iter().cloned())
     }
 
-    /// Records an anomaly: suspicious code that is intended only if the condition `intended_condition` holds. Anomalies inside an
-    /// implied DO or another loop of the statement are ignored. Returns the recorded anomaly.
+    /// Records and returns an anomaly: suspicious code that is intended only if `harmless_if` holds. Anomalies inside
+    /// an implied DO or another loop of the statement are ignored.
     pub(super) fn record_anomaly(
         &mut self,
         rule: &'static Rule,
         span: Span,
-        intended_condition: Condition,
+        harmless_if: Condition,
         message: String,
         subjects: Vec<String>,
     ) -> Option<&mut Anomaly> {
-        let anomaly = Anomaly {
-            rule,
-            span,
-            guard: self.guard(),
-            harmless_if: intended_condition,
-            message,
-            subjects,
-            mitigation: None,
-        };
+        let anomaly = Anomaly { rule, span, guard: self.guard(), harmless_if, message, subjects, mitigation: None };
         self.regions.is_empty().then(|| self.obligations.anomalies.push_mut(anomaly))
     }
 
@@ -129,7 +123,7 @@ impl ObligationCollector {
                 shape
             }
             ExpressionKind::Reference(reference) => self.reference(point, reference, expression.span),
-            ExpressionKind::ArrayConstructor { values, .. } => self.constructor(point, values),
+            ExpressionKind::ArrayConstructor { values, .. } => self.value_count(point, values).map(|count| vec![count]),
             ExpressionKind::ImpliedDo(implied) => {
                 self.implied_do(point, implied);
                 None
@@ -229,9 +223,8 @@ impl ObligationCollector {
         point: &Point<'_, '_>,
         operands: impl Iterator<Item = (Extents, Span)>,
     ) -> Extents {
-        operands
-            .reduce(|before, operand| self.add_operand(point, before, operand))
-            .map_or(Some(Vec::new()), |result| result.0)
+        let result = operands.reduce(|before, operand| self.add_operand(point, before, operand));
+        result.map_or(Some(Vec::new()), |(shape, _)| shape)
     }
 
     /// Returns the common shape of the arguments of an elemental procedure. All present arguments must conform (15.9).
@@ -294,12 +287,7 @@ impl ObligationCollector {
     }
 
     fn reference(&mut self, point: &mut Point<'_, '_>, reference: &Reference, span: Span) -> Extents {
-        if let Some(name) = reference.as_name()
-            && point.bound_names.iter().any(|(bound, _)| *bound == name.name)
-        {
-            return Some(Vec::new());
-        }
-        if point.unit.code.resolved.is_parameter_inquiry(reference) {
+        if point.bound_value(reference).is_some() || point.unit.code.resolved.is_parameter_inquiry(reference) {
             return Some(Vec::new());
         }
         let classes = point.classes(reference);
@@ -349,38 +337,31 @@ impl ObligationCollector {
         let mut shapes = Vec::new();
         for item in part.lists.iter().flat_map(|list| &list.items) {
             let shape = self.argument(point, item);
-            if let Some(expression) = item.expression() {
-                shapes.push((shape, expression));
-            }
+            shapes.extend(item.expression().map(|actual| (shape, actual)));
         }
         self.procedure_reference(point, reference);
         let symbol = point.symbol(reference)?;
-        let Some(interface) = point.unit.code.resolved.symbol(symbol).kind.interface() else {
-            return result_shape(point, reference);
-        };
-        let is_scalar = interface.result.as_ref().is_some_and(|result| result.shape.is_none());
-        if interface.is_elemental {
-            return self.elemental_arguments(point, shapes);
+        match point.unit.code.resolved.symbol(symbol).kind.interface() {
+            Some(interface) if interface.is_elemental => self.elemental_arguments(point, shapes),
+            Some(interface) if interface.result.as_ref().is_some_and(|result| result.shape.is_none()) => {
+                Some(Vec::new())
+            }
+            _ => result_shape(point, reference),
         }
-        if is_scalar { Some(Vec::new()) } else { result_shape(point, reference) }
     }
 
-    /// Visits an array constructor and returns its number of elements.
-    fn constructor(&mut self, point: &mut Point<'_, '_>, values: &[Expression]) -> Extents {
+    /// Visits the items of an array constructor or implied DO, and returns their total number of elements.
+    fn value_count(&mut self, point: &mut Point<'_, '_>, items: &[Expression]) -> Option<Term> {
         let mut count = Some(constant(0));
-        for value in values {
-            let value_count = self.element_count(point, value);
-            count = count.zip(value_count).and_then(|(count, addend)| sum(&count, &addend));
+        for item in items {
+            let item_count = if let ExpressionKind::ImpliedDo(implied) = &item.kind {
+                self.implied_do(point, implied)
+            } else {
+                self.shape(point, item).and_then(|shape| extent_product(&shape))
+            };
+            count = count.zip(item_count).and_then(|(count, addend)| sum(&count, &addend));
         }
-        count.map(|count| vec![count])
-    }
-
-    fn element_count(&mut self, point: &mut Point<'_, '_>, value: &Expression) -> Option<Term> {
-        if let ExpressionKind::ImpliedDo(implied) = &value.kind {
-            return self.implied_do(point, implied);
-        }
-        let shape = self.shape(point, value)?;
-        shape.iter().try_fold(constant(1), |count, extent| product(&count, extent))
+        count
     }
 
     /// Visits an implied DO and returns its number of values, if every iteration yields the same number.
@@ -392,26 +373,13 @@ impl ObligationCollector {
         let (count_per_iteration, counter_variables) = self.inside_loop(point, |collector, point, region| {
             let text = point.unit.code.tree.names.text(name).to_owned();
             let (range, value) = point.unit.store.add_counter(region, text, lower, upper, step);
-            let mut variables = Vec::new();
-            camfort_math::symbolic::collect_variables(&value, &mut variables);
+            let variables = term_variables(&value);
             point.bound_names.push((name, value));
-            let count_per_iteration = collector.under_condition(range, |collector| {
-                let mut count = Some(constant(0));
-                for item in &implied.items {
-                    let item_count = collector.element_count(point, item);
-                    count = count.zip(item_count).and_then(|(count, addend)| sum(&count, &addend));
-                }
-                count
-            });
-            (count_per_iteration, variables)
+            (collector.under_condition(range, |collector| collector.value_count(point, &implied.items)), variables)
         });
         let count_per_iteration = count_per_iteration?;
-        let mut count_variables = Vec::new();
-        camfort_math::symbolic::collect_variables(&count_per_iteration, &mut count_variables);
-        let is_loop_local = |variable: &camfort_math::symbolic::SymbolicVariable| {
-            is_inside_statement(&variable_region(point, variable), point)
-        };
-        if count_variables.iter().any(|variable| counter_variables.contains(variable) || is_loop_local(variable)) {
+        let mut varies = |variable| counter_variables.contains(&variable) || is_from_inner_loop(point, variable);
+        if any_variable(&count_per_iteration, &mut varies) {
             return None;
         }
         product(&trips?, &count_per_iteration)
@@ -432,15 +400,11 @@ fn has_unknown_rank(point: &Point<'_, '_>, reference: &Reference) -> bool {
     selector.is_some_and(|(statement, selector)| resolved.rank(tree, statement, selector).is_none())
 }
 
-/// Returns the loop (as a `LoopRegionId`) in which a symbolic variable was created.
-fn variable_region(point: &Point<'_, '_>, variable: &camfort_math::symbolic::SymbolicVariable) -> LoopRegionId {
-    point.unit.store.variables.info(*variable).region
-}
-
-/// Returns whether the loop `region` lies inside the current statement, as an implied DO does.
-fn is_inside_statement(region: &LoopRegionId, point: &Point<'_, '_>) -> bool {
-    let loop_region = &point.unit.store.regions[*region];
-    loop_region.first > loop_region.last && !point.enclosing_loops.contains(region)
+/// Returns whether a variable was created in a finished loop inside the current statement, such as an implied DO.
+fn is_from_inner_loop(point: &Point<'_, '_>, variable: SymbolicVariable) -> bool {
+    let id = point.unit.store.variables.info(variable).region;
+    let region = &point.unit.store.regions[id];
+    region.first > region.last && !point.enclosing_loops.contains(&id)
 }
 
 /// Returns the number of elements of a section, or of iterations of a loop.

@@ -76,7 +76,7 @@ struct UnitShapes {
 
 impl UnitShapes {
     /// Reports, drops or downgrades each finding that depends on the procedure's calls. For each such finding,
-    /// `proviso_results` is whether its condition holds at every call. `proviso_results` is empty if there are no calls.
+    /// `proviso_results` is whether its condition holds at every call. The list is empty if there are no calls.
     fn resolve_provisional(&mut self, proviso_results: &[bool]) {
         for (number, provisional) in std::mem::take(&mut self.provisional).into_iter().enumerate() {
             match (provisional, proviso_results.get(number) == Some(&true)) {
@@ -105,11 +105,8 @@ struct SatisfiedProvisos(BTreeMap<UnitId, Vec<bool>>);
 
 impl SatisfiedProvisos {
     fn add_call(&mut self, callee: UnitId, proviso_results: &[bool]) {
-        let combined_results = self.0.entry(callee).or_insert_with(|| proviso_results.to_vec());
-        combined_results
-            .iter_mut()
-            .zip(proviso_results)
-            .for_each(|(always_holds, holds_here)| *always_holds &= holds_here);
+        let combined = self.0.entry(callee).or_insert_with(|| proviso_results.to_vec());
+        combined.iter_mut().zip(proviso_results).for_each(|(always, here)| *always &= here);
     }
 }
 
@@ -221,14 +218,10 @@ impl<'v> FileShapes<'v> {
         let mut file_shapes = FileShapeSummary { procedures: self.public_summaries, ..FileShapeSummary::default() };
         for (unit, outcome) in self.outcomes {
             let procedure = self.summaries.get(&unit);
-            let takes_something = procedure.is_some_and(|procedure| !procedure.assumptions.is_empty());
-            if takes_something || !outcome.undecided.is_empty() {
-                file_shapes.listed_procedures.push(ListedProcedure::new(
-                    self.tree,
-                    unit,
-                    procedure.cloned(),
-                    outcome.undecided,
-                ));
+            let has_preconditions = procedure.is_some_and(|procedure| !procedure.assumptions.is_empty());
+            if has_preconditions || !outcome.undecided.is_empty() {
+                let listed = ListedProcedure::new(self.tree, unit, procedure.cloned(), outcome.undecided);
+                file_shapes.listed_procedures.push(listed);
             }
             file_shapes.counts.add(&outcome.counts);
             file_shapes.findings.push((outcome.findings, outcome.out_of_bounds));
@@ -278,8 +271,7 @@ struct CheckingVisitor {
 
 impl PointVisitor for CheckingVisitor {
     fn statement(&mut self, point: &mut Point<'_, '_>) {
-        let source = point.unit.obligation_source;
-        let mut obligations = source.obligations(point);
+        let mut obligations = statement::obligations(point);
         let accesses = std::mem::take(&mut obligations.accesses);
         if let Some(mut checked) = check_statement(point, obligations, self.report_possible) {
             checked.proviso = if let Verdict::OnlyIf(equality) = &checked.verdict {
@@ -291,7 +283,7 @@ impl PointVisitor for CheckingVisitor {
             self.checked.push(checked);
         }
         for access in accesses {
-            let dimensions = point.unit.entry_dimensions(&ArrayKey { symbol: access.dummy, components: Vec::new() });
+            let dimensions = point.unit.entry_dimensions(&ArrayKey::new(access.dummy, &[]));
             let size = dimensions.and_then(|dimensions| element_count(&dimensions));
             let footprint = self.footprints.entry(access.dummy).or_default();
             access.last_accesses.into_iter().for_each(|end| footprint.add(end, size.as_ref()));
@@ -370,18 +362,12 @@ impl<'v> UnitAnalysis<'v> {
         let effects = procedures.effects(unit);
         let flow = unit_flow(tree, resolved, unit, statements, effects);
         let regions = regions(tree, &flow)?;
-        let dummies: Vec<Option<SymbolId>> = procedures
-            .subprogram(unit)
-            .map(|subprogram| {
-                let symbol = |dummy: &DummyArgument| match dummy {
-                    DummyArgument::Name(name) => {
-                        resolved.symbol_at(last, name.name).map(|symbol| canonical_symbol(resolved, symbol))
-                    }
-                    DummyArgument::Star => None,
-                };
-                subprogram.dummies.iter().map(symbol).collect()
-            })
-            .unwrap_or_default();
+        let symbol = |dummy: &DummyArgument| match dummy {
+            DummyArgument::Name(name) => Some(canonical_symbol(resolved, resolved.symbol_at(last, name.name)?)),
+            DummyArgument::Star => None,
+        };
+        let dummies =
+            procedures.subprogram(unit).iter().flat_map(|subprogram| &subprogram.dummies).map(symbol).collect();
         let callees = FileCallees {
             file: &self.context,
             effects: self.request.facts.effects,
@@ -404,10 +390,8 @@ impl<'v> UnitAnalysis<'v> {
     }
 
     fn outcome(&self, analysed: &mut SymbolicUnit<'_>, unit: UnitId, is_outermost: bool) -> UnitShapes {
-        let mut visitor = CheckingVisitor {
-            report_possible: self.request.report_possible && is_outermost,
-            ..CheckingVisitor::default()
-        };
+        let report_possible = self.request.report_possible && is_outermost;
+        let mut visitor = CheckingVisitor { report_possible, ..CheckingVisitor::default() };
         analysed.walk(&mut visitor);
         let CheckingVisitor { checked, mitigations, footprints, .. } = visitor;
         let mut outcome = UnitShapes::default();
@@ -415,10 +399,10 @@ impl<'v> UnitAnalysis<'v> {
         for (statement, mitigation) in checked.iter().zip(mitigations) {
             outcome.counts.add_statement(statement);
             let mut finding = text::finding(analysed, statement, &checked, is_outermost);
-            if let (Some(finding), Some(mitigation)) = (&mut finding, mitigation) {
-                finding.lower_severity(mitigation);
-            }
             if let Some(finding) = &mut finding {
+                if let Some(mitigation) = mitigation {
+                    finding.lower_severity(mitigation);
+                }
                 if finding.severity > Severity::Note
                     && let Some(consequence) = overruns.consequence(statement)
                 {
@@ -428,11 +412,8 @@ impl<'v> UnitAnalysis<'v> {
             }
             outcome.undecided.extend(text::undecided_statement(analysed, statement));
             if let Some(array) = statement.out_of_bounds_array().filter(|_| finding.is_some()) {
-                outcome.out_of_bounds.push(OutOfBoundsFinding {
-                    finding_index: outcome.findings.len(),
-                    statement: statement.statement,
-                    array: array.to_owned(),
-                });
+                let (finding_index, array) = (outcome.findings.len(), array.to_owned());
+                outcome.out_of_bounds.push(OutOfBoundsFinding { finding_index, statement: statement.statement, array });
             }
             let has_error = finding.as_ref().is_some_and(|finding| finding.severity == Severity::Error);
             if let Verdict::OnlyIf(_) = statement.verdict {

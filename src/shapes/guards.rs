@@ -18,20 +18,12 @@ impl ObligationCollector {
         {
             let Subject::Subscript(subscript) = &obligation.subject else { continue };
             let is_operand_specific = |part: &&Condition| !guards.iter().any(|guard| guard.conjuncts().contains(part));
+            let specific_parts = obligation.guard.conjuncts().iter().filter(is_operand_specific);
             // An empty section or substring has no bounds to respect.
-            let operand_guard = Condition::all(
-                obligation
-                    .guard
-                    .conjuncts()
-                    .iter()
-                    .filter(is_operand_specific)
-                    .chain([&subscript.is_not_empty])
-                    .cloned(),
-            );
-            for guard in guards
-                .iter()
-                .filter(|guard| guard.any_variable(&mut |variable| obligation.condition.mentions(variable)))
-            {
+            let operand_guard = Condition::all(specific_parts.chain([&subscript.is_not_empty]).cloned());
+            let is_related =
+                |guard: &&Condition| guard.any_variable(&mut |variable| obligation.condition.mentions(variable));
+            for guard in guards.iter().filter(is_related) {
                 let variables = &point.unit.store.variables;
                 let upper = subscript.upper.as_ref().map_or("*".to_owned(), |upper| variables.text(upper));
                 self.obligations.anomalies.push(Anomaly {

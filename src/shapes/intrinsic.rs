@@ -1,14 +1,14 @@
 //! The obligations of intrinsic functions on their arguments, and the extents of their results (Fortran 2023, 16.9).
 //! The table of intrinsics gives the shape rule of each function, and this module applies it.
 
-use camfort_math::symbolic::{Condition, Term, constant, maximum, product};
+use camfort_math::symbolic::{Condition, Term, constant, maximum};
 use camfort_source::Span;
 use camfort_syntax::intrinsics::{Intrinsic, ResultShape};
-use camfort_syntax::{ArgumentList, Expression, ExpressionKind, NameTable};
+use camfort_syntax::{Argument, ArgumentList, Expression, ExpressionKind, NameTable};
 
 use super::collect::{Extents, ObligationCollector};
 use super::rules;
-use crate::forward::{Amount, Point, Subject};
+use crate::forward::{Amount, Point, Subject, extent_product};
 
 /// The actual arguments of a reference to an intrinsic function, with their shapes, so that each argument is visited
 /// only once.
@@ -37,15 +37,13 @@ impl ObligationCollector {
         let arguments = IntrinsicArguments { function, list, names, shapes };
         match function.shape {
             ResultShape::Sequence if list.items.len() > 2 => None,
-            ResultShape::Elemental | ResultShape::Sequence => self.elemental(point, &arguments),
+            ResultShape::Elemental | ResultShape::Sequence => {
+                self.elementwise(point, arguments.shapes.into_iter().zip(list.items.iter().map(|item| item.span)))
+            }
             ResultShape::Scalar => Some(Vec::new()),
             ResultShape::Reduction | ResultShape::Location => self.reduction(point, &arguments, span),
-            ResultShape::Bounds => {
-                if arguments.expression("dim").is_some() {
-                    return Some(Vec::new());
-                }
-                index_vector(arguments.first_shape()?)
-            }
+            ResultShape::Bounds if arguments.expression("dim").is_some() => Some(Vec::new()),
+            ResultShape::Bounds => index_vector(arguments.first_shape()?),
             ResultShape::Shifted => self.shift(point, &arguments, span),
             ResultShape::Transposed => {
                 // A routine that combines a matrix with its transpose is meant for square matrices.
@@ -69,11 +67,6 @@ impl ObligationCollector {
             ResultShape::Unpacked => self.unpack(point, &arguments, span),
             ResultShape::Transferred | ResultShape::Unknown => None,
         }
-    }
-
-    fn elemental(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>) -> Extents {
-        let spans = arguments.list.items.iter().map(|item| item.span);
-        self.elementwise(point, arguments.shapes.iter().cloned().zip(spans))
     }
 
     fn require_equal_extents(
@@ -128,10 +121,8 @@ impl ObligationCollector {
         }
         let Some(dim) = dim else {
             // An argument in the position of DIM that is not an array may be DIM.
-            if arguments
-                .expression("dim")
-                .is_some_and(|argument| arguments.shape_of(argument).is_none_or(|shape| shape.is_empty()))
-            {
+            let may_be_scalar = |argument| arguments.shape_of(argument).is_none_or(|shape| shape.is_empty());
+            if arguments.expression("dim").is_some_and(may_be_scalar) {
                 return None;
             }
             if arguments.function.shape == ResultShape::Reduction {
@@ -140,31 +131,26 @@ impl ObligationCollector {
             return index_vector(&array?);
         };
         let mut array = array?;
-        let dimension_index = self.dim_argument(point, dim, array.len(), span)?;
-        array.remove(dimension_index);
+        let index = self.dim_argument(point, dim, array.len(), span)?;
+        array.remove(index);
         Some(array)
     }
 
     /// Collects the obligations of CSHIFT or EOSHIFT, and returns the extents of the result.
     fn shift(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
         let array = arguments.first_shape()?.to_vec();
-        let dimension_index = match arguments.expression("dim") {
+        let index = match arguments.expression("dim") {
             Some(dim) => self.dim_argument(point, dim, array.len(), span),
             None => (!array.is_empty()).then_some(0),
         };
         for keyword in ["shift", "boundary"] {
-            if let (Some(dimension_index), Some(position)) = (dimension_index, arguments.function.position(keyword))
+            if let (Some(index), Some(position)) = (index, arguments.function.position(keyword))
                 && let Some(shape) = arguments.shape_named(keyword).filter(|shape| shape.len() + 1 == array.len())
             {
-                let rest = (1..).zip(array.iter().cloned()).filter(|(dimension, _)| *dimension != dimension_index + 1);
+                let rest = (1..).zip(array.iter().cloned()).filter(|(dimension, _)| *dimension != index + 1);
                 for (left, right) in rest.zip((1..).zip(shape)) {
-                    self.require_equal_extents(
-                        point,
-                        arguments,
-                        span,
-                        (0, left.0, left.1),
-                        (position, right.0, right.1),
-                    );
+                    let (left, right) = ((0, left.0, left.1), (position, right.0, right.1));
+                    self.require_equal_extents(point, arguments, span, left, right);
                 }
             }
         }
@@ -174,9 +160,9 @@ impl ObligationCollector {
     fn spread(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
         let mut array = arguments.first_shape()?.to_vec();
         let dim = arguments.expression("dim")?;
-        let dimension_index = self.dim_argument(point, dim, array.len() + 1, span)?;
+        let index = self.dim_argument(point, dim, array.len() + 1, span)?;
         let copies = point.integer(arguments.expression("ncopies")?);
-        array.insert(dimension_index, maximum(vec![constant(0), copies])?);
+        array.insert(index, maximum(vec![constant(0), copies])?);
         Some(array)
     }
 
@@ -184,19 +170,13 @@ impl ObligationCollector {
         let shape_argument = arguments.expression("shape")?;
         let extents = match &shape_argument.kind {
             ExpressionKind::ArrayConstructor { values, .. } => {
-                let is_scalar = |value: &Expression| !matches!(value.kind, ExpressionKind::ImpliedDo(_));
-                if !values.iter().all(|value| is_scalar(value) && point.is_integer(value)) {
-                    return None;
-                }
-                let is_rank_zero = |value: &Expression| {
-                    point
-                        .unit
-                        .code
-                        .resolved
-                        .rank(point.unit.code.tree, point.statement, value)
-                        .is_none_or(|rank| rank == 0)
+                let code = point.unit.code;
+                let is_scalar_integer = |value: &Expression| {
+                    !matches!(value.kind, ExpressionKind::ImpliedDo(_))
+                        && point.is_integer(value)
+                        && code.resolved.rank(code.tree, point.statement, value).is_none_or(|rank| rank == 0)
                 };
-                if !values.iter().all(is_rank_zero) {
+                if !values.iter().all(is_scalar_integer) {
                     return None;
                 }
                 values.iter().map(|value| point.integer(value)).collect::<Vec<Term>>()
@@ -220,28 +200,25 @@ impl ObligationCollector {
             | ExpressionKind::Repeat(..) => return None,
         };
         for extent in &extents {
-            let Some(non_negative_condition) = Condition::at_most(&constant(0), extent) else { continue };
+            let Some(not_negative) = Condition::at_most(&constant(0), extent) else { continue };
             let message =
                 format!("The result of RESHAPE has a negative extent ({})", point.unit.store.variables.text(extent));
-            self.record_anomaly(&rules::EXTENT_NEGATIVE, span, non_negative_condition, message, Vec::new());
+            self.record_anomaly(&rules::EXTENT_NEGATIVE, span, not_negative, message, Vec::new());
         }
         if arguments.expression("pad").is_none()
-            && let Some(source) = arguments.first_shape()
+            && let Some(available) = arguments.first_shape().and_then(extent_product)
+            && let Some(required) = extent_product(&extents)
         {
-            let count =
-                |extents: &[Term]| extents.iter().try_fold(constant(1), |count, extent| product(&count, extent));
-            if let (Some(available), Some(required)) = (count(source), count(&extents)) {
-                let text = arguments.text_at(point, 0);
-                let condition = Condition::at_most(&required, &available);
-                let subject = Subject::Sizes {
-                    available: Amount::in_elements(format!("'{text}' has"), available).with_quoted_code(text),
-                    required: Amount::new("SHAPE needs", required),
-                };
-                let not_negative = extents.iter().filter_map(|extent| Condition::at_most(&constant(0), extent));
-                self.under_condition(Condition::all(not_negative), |collector| {
-                    collector.require(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, condition, subject);
-                });
-            }
+            let text = arguments.text_at(point, 0);
+            let condition = Condition::at_most(&required, &available);
+            let subject = Subject::Sizes {
+                available: Amount::in_elements(format!("'{text}' has"), available).with_quoted_code(text),
+                required: Amount::new("SHAPE needs", required),
+            };
+            let not_negative = extents.iter().filter_map(|extent| Condition::at_most(&constant(0), extent));
+            self.under_condition(Condition::all(not_negative), |collector| {
+                collector.require(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, condition, subject);
+            });
         }
         extents.into_iter().map(|extent| maximum(vec![constant(0), extent])).collect()
     }
@@ -277,10 +254,9 @@ impl ObligationCollector {
     fn pack(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
         let mask = arguments.shape_named("mask");
         if let Some(mask) = mask.filter(|mask| !mask.is_empty()) {
-            let text =
-                |name: &str| arguments.expression(name).map(|argument| point.text(argument.span)).unwrap_or_default();
-            let pair = ((arguments.shape_at(0).map(<[Term]>::to_vec), text("array")), (Some(mask), text("mask")));
-            self.require_conformance(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, pair.0, pair.1);
+            let array = (arguments.shape_at(0).map(<[Term]>::to_vec), arguments.text_named(point, "array"));
+            let mask = (Some(mask), arguments.text_named(point, "mask"));
+            self.require_conformance(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, array, mask);
         }
         if arguments.expression("vector").is_some() {
             return arguments.shape_named("vector");
@@ -289,18 +265,15 @@ impl ObligationCollector {
         if point.condition(mask) != Condition::True {
             return None;
         }
-        let extents = arguments.first_shape()?;
-        let count = extents.iter().try_fold(constant(1), |count, extent| product(&count, extent))?;
-        Some(vec![count])
+        Some(vec![extent_product(arguments.first_shape()?)?])
     }
 
     fn unpack(&mut self, point: &mut Point<'_, '_>, arguments: &IntrinsicArguments<'_>, span: Span) -> Extents {
         let mask = arguments.shape_named("mask")?;
         if let Some(field) = arguments.shape_named("field").filter(|field| !field.is_empty()) {
-            let text =
-                |name: &str| arguments.expression(name).map(|argument| point.text(argument.span)).unwrap_or_default();
-            let pair = ((Some(mask.clone()), text("mask")), (Some(field), text("field")));
-            self.require_conformance(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, pair.0, pair.1);
+            let left = (Some(mask.clone()), arguments.text_named(point, "mask"));
+            let right = (Some(field), arguments.text_named(point, "field"));
+            self.require_conformance(&rules::INTRINSIC_ARGUMENTS_DIFFER, span, left, right);
         }
         Some(mask)
     }
@@ -326,18 +299,18 @@ impl<'a> IntrinsicArguments<'a> {
         self.argument_position(dummy).map(|index| point.text(self.list.items[index].span)).unwrap_or_default()
     }
 
+    fn text_named(&self, point: &Point<'_, '_>, keyword: &str) -> String {
+        self.expression(keyword).map(|argument| point.text(argument.span)).unwrap_or_default()
+    }
+
     fn expression(&self, keyword: &str) -> Option<&'a Expression> {
         self.function.argument(keyword, self.list, self.names)
     }
 
     /// Returns the shape that was computed for one of the intrinsic's actual arguments.
     fn shape_of(&self, expression: &Expression) -> Extents {
-        let index = self
-            .list
-            .items
-            .iter()
-            .position(|item| item.expression().is_some_and(|argument| std::ptr::eq(argument, expression)))?;
-        self.shapes[index].clone()
+        let is_same = |item: &Argument| item.expression().is_some_and(|argument| std::ptr::eq(argument, expression));
+        self.shapes[self.list.items.iter().position(is_same)?].clone()
     }
 
     fn shape_named(&self, keyword: &str) -> Extents {
@@ -347,8 +320,7 @@ impl<'a> IntrinsicArguments<'a> {
     /// Returns the DIM and MASK arguments. If the second argument has no keyword, its type decides which of the two it
     /// is.
     fn dimension_and_mask(&self, point: &Point<'_, '_>) -> (Option<&'a Expression>, Option<&'a Expression>) {
-        let (dim, mask) = (self.expression("dim"), self.expression("mask"));
-        match (dim, mask) {
+        match (self.expression("dim"), self.expression("mask")) {
             (Some(dim), None) if !point.is_integer(dim) && self.function.position("mask") != Some(0) => {
                 (None, Some(dim))
             }

@@ -10,7 +10,7 @@ use super::rules;
 use super::storage::has_same_layout;
 use crate::forward::{
     Amount, ExplicitArgument, Obligation, Point, ProcedureCall, Subject, Tolerance, callee_obligations,
-    explicit_arguments, is_at_least, unclamped,
+    explicit_arguments, extent_product, is_at_least, unclamped,
 };
 
 impl ObligationCollector {
@@ -65,9 +65,7 @@ impl ObligationCollector {
                 self.record_anomaly(&rules::PERMUTED_EXTENTS, actual.span, Condition::False, message, subjects);
             }
             let Some((available, has_elements)) = element_count_with_conditions(point, actual) else { continue };
-            let Some(required) = extents.iter().try_fold(constant(1), |count, extent| product(&count, extent)) else {
-                continue;
-            };
+            let Some(required) = extent_product(&extents) else { continue };
             let wants_elements = extents.iter().filter_map(|extent| Condition::at_most(&constant(1), extent));
             let guard = Condition::all(wants_elements);
             let condition = Condition::at_most(&required, &available)
@@ -79,13 +77,8 @@ impl ObligationCollector {
                 required: Amount::new(format!("the dummy argument '{dummy}' needs"), required).with_quoted_code(dummy),
             };
             self.under_condition(guard, |collector| {
-                collector.require_with_tolerance(
-                    &rules::ARGUMENT_TOO_SMALL,
-                    actual.span,
-                    condition,
-                    subject,
-                    tolerance,
-                );
+                let rule = &rules::ARGUMENT_TOO_SMALL;
+                collector.require_with_tolerance(rule, actual.span, condition, subject, tolerance);
             });
         }
     }
@@ -113,11 +106,8 @@ fn permuted_extents_message(
     if has_same_layout(&actual_extents, dummy_extents) || sorted(&actual_extents) != sorted(dummy_extents) {
         return None;
     }
-    let equalities = actual_extents
-        .iter()
-        .zip(dummy_extents)
-        .map(|(actual_extent, dummy_extent)| Condition::equal(actual_extent, dummy_extent))
-        .collect::<Option<Vec<_>>>()?;
+    let pairs = actual_extents.iter().zip(dummy_extents);
+    let equalities = pairs.map(|(left, right)| Condition::equal(left, right)).collect::<Option<Vec<_>>>()?;
     let conditions = [point.path_condition.clone(), guard.clone(), Condition::all(equalities).not()];
     let query = point.unit.checker().with_background(conditions, true);
     if point.unit.solver.is_impossible(&query) {
@@ -161,18 +151,16 @@ pub(super) fn passed_element_count(point: &mut Point<'_, '_>, actual: &Expressio
 /// Returns the number of elements that an actual argument passes, and the conditions under which that number is valid.
 fn element_count_with_conditions(point: &mut Point<'_, '_>, actual: &Expression) -> Option<(Term, Vec<Condition>)> {
     let ExpressionKind::Reference(reference) = &actual.kind else {
-        let extents = point.shape(actual).filter(|extents| !extents.is_empty())?;
-        return size_with_conditions(extents);
+        return size_with_conditions(point.shape(actual).filter(|extents| !extents.is_empty())?);
     };
-    let type_ = point.unit.code.resolved.type_of(point.unit.code.tree, point.statement, reference);
+    let type_ = point.type_of(reference);
     if type_.is_none_or(|type_| matches!(type_.base, BaseType::Character | BaseType::Unknown | BaseType::Unlimited)) {
         return None;
     }
     let last = reference.parts.last()?;
     let class = *point.classes(reference).last()?;
     let PartClass::Array { rank: 1.. } = class else {
-        let extents = point.shape(actual).filter(|extents| !extents.is_empty())?;
-        return size_with_conditions(extents);
+        return size_with_conditions(point.shape(actual).filter(|extents| !extents.is_empty())?);
     };
     let Some(list) = last.lists.first() else {
         let dimensions = point.dimensions(reference)?;
@@ -203,7 +191,6 @@ fn element_count_with_conditions(point: &mut Point<'_, '_>, actual: &Expression)
 /// Returns the number of elements of an array with these extents, and the conditions under which that number is valid:
 /// each extent is at least 1.
 fn size_with_conditions(extents: Vec<Term>) -> Option<(Term, Vec<Condition>)> {
-    let count = extents.iter().try_fold(constant(1), |count, extent| product(&count, extent))?;
     let guards = extents.iter().filter_map(|extent| Condition::at_most(&constant(1), extent)).collect();
-    Some((count, guards))
+    Some((extent_product(&extents)?, guards))
 }

@@ -66,8 +66,8 @@ impl FileShapeSummary {
     pub fn findings(&self, view: &FileView<'_>, describe: Option<DescribeReads>) -> Vec<Finding> {
         let (mut findings, mut indices, mut reads) = (Vec::new(), Vec::new(), Vec::new());
         for (unit_findings, out_of_bounds) in &self.findings {
-            for OutOfBoundsFinding { finding_index: finding, statement, array } in out_of_bounds {
-                indices.push(findings.len() + finding);
+            for OutOfBoundsFinding { finding_index, statement, array } in out_of_bounds {
+                indices.push(findings.len() + finding_index);
                 reads.push((*statement, array.as_str()));
             }
             findings.extend(unit_findings.iter().cloned());

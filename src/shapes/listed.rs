@@ -75,6 +75,15 @@ impl ListedProcedure {
         })
     }
 
+    /// Returns the text and the origin of each precondition and undecided check that the options select.
+    fn listed_checks(&self) -> impl Iterator<Item = (&str, String)> {
+        let preconditions = self.preconditions().filter(|_| self.options.assumptions);
+        let undecided = self.undecided_checks().filter(|_| self.options.undecided);
+        preconditions
+            .map(|(assumption, rule, text)| (text, precondition_origin(assumption, rule)))
+            .chain(undecided.map(|(statement, rule, text)| (text, undecided_origin(statement, rule))))
+    }
+
     /// Returns the undecided checks, each with its statement, rule and text.
     fn undecided_checks(&self) -> impl Iterator<Item = (&UndecidedStatement, &'static Rule, &str)> {
         self.undecided.iter().flat_map(|statement| {
@@ -96,25 +105,15 @@ impl Entry for ListedProcedure {
 
     fn lines(&self, _: &SourceTexts, palette: &Palette) -> Vec<String> {
         let Palette { faint, good, .. } = palette;
-        let line = |text: &str, source: String| format!("{faint}={faint:#} {good}{text}{good:#}  {source}");
-        let preconditions = self.preconditions().filter(|_| self.options.assumptions);
-        let mut lines: Vec<String> =
-            preconditions.map(|(assumption, rule, text)| line(text, precondition_origin(assumption, rule))).collect();
-        let open = self.undecided_checks().filter(|_| self.options.undecided);
-        lines.extend(open.map(|(statement, rule, text)| line(text, undecided_origin(statement, rule))));
+        let line = |(text, source): (&str, String)| format!("{faint}={faint:#} {good}{text}{good:#}  {source}");
+        let mut lines: Vec<String> = self.listed_checks().map(line).collect();
         lines.dedup();
         lines
     }
 
     fn sentences(&self) -> Vec<(Span, String)> {
-        let sentence = |text: &str, source: String| (self.span, format!("{} requires {text}  {source}", self.name()));
-        let preconditions = self.preconditions().filter(|_| self.options.assumptions);
-        let open = self.undecided_checks().filter(|_| self.options.undecided);
-        let precondition_sentences =
-            preconditions.map(|(assumption, rule, text)| sentence(text, precondition_origin(assumption, rule)));
-        precondition_sentences
-            .chain(open.map(|(statement, rule, text)| sentence(text, undecided_origin(statement, rule))))
-            .collect()
+        let sentence = |(text, source)| (self.span, format!("{} requires {text}  {source}", self.name()));
+        self.listed_checks().map(sentence).collect()
     }
 
     fn json<'e>(&'e self, texts: &'e SourceTexts) -> impl Serialize + 'e {

@@ -1,8 +1,7 @@
 //! Recognises the reasons for lowering a finding: the code violates its declarations, but probably does no harm.
 
 use camfort_math::symbolic::{
-    Atom, Condition, Relation, SymbolicVariable, Term, any_variable, collect_variables, difference, product, sum,
-    variable_term,
+    Atom, Condition, Relation, SymbolicVariable, Term, any_variable, difference, product, sum, variable_term,
 };
 use camfort_semantics::names::SymbolKind;
 use camfort_semantics::values::ArrayKey;
@@ -12,7 +11,7 @@ use super::rules;
 use super::storage::element_count;
 use crate::forward::{
     Aspect, BoundedSubscript, CheckedStatement, DummyAccess, EntryVariable, Equality, Obligation, Subject,
-    SymbolicUnit, Tolerance, VariableOrigin, Verdict, boolean_variables,
+    SymbolicUnit, Tolerance, VariableOrigin, Verdict, boolean_variables, condition_variables, term_variables,
 };
 
 /// The names of the arrays in a unit for which an out-of-bounds access has already been reported.
@@ -36,9 +35,7 @@ impl<'j> ReportedOverruns<'j> {
 pub(super) fn mitigation(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement) -> Option<Mitigation> {
     let blamed_obligations: Vec<&Obligation> = match &checked.verdict {
         Verdict::Fails(number, _) => vec![&checked.obligations[*number]],
-        Verdict::Contradicts(_) | Verdict::OnlyIf(_) => {
-            checked.unproved.iter().map(|&index| &checked.obligations[index]).collect()
-        }
+        Verdict::Contradicts(_) | Verdict::OnlyIf(_) => checked.unproved_obligations().collect(),
         Verdict::Holds | Verdict::Assumed | Verdict::Unreachable | Verdict::Undecided(_) => return None,
     };
     for obligation in blamed_obligations {
@@ -92,8 +89,7 @@ fn is_branch_condition(unit: &SymbolicUnit<'_>, part: &Condition) -> bool {
 fn switch_mitigation(unit: &SymbolicUnit<'_>, path_condition: &Condition) -> Option<Mitigation> {
     let is_simple = |part: &&Condition| matches!(part, Condition::Logical(..) | Condition::Compare(..));
     let is_constant = |part: &&Condition| !part.any_variable(&mut |variable| !unit.is_named_constant(variable));
-    let mut variables = Vec::new();
-    path_condition.conjuncts().iter().filter(is_simple).find(is_constant)?.collect_variables(&mut variables);
+    let variables = condition_variables(path_condition.conjuncts().iter().filter(is_simple).find(is_constant)?);
     Some(Mitigation::Switch { name: unit.store.variables.info(*variables.first()?).text.to_string() })
 }
 
@@ -138,8 +134,7 @@ fn configured_size(
     else {
         return None;
     };
-    let is_configured =
-        checked.arrays.iter().any(|named_array| named_array.name == *array && named_array.has_named_bounds);
+    let is_configured = checked.arrays.iter().any(|named| named.name == *array && named.has_named_bounds);
     let only_upper = upper.as_constant().or_else(|| unit.checker().unique_value(&Condition::True, upper));
     let has_one_element = only_upper.is_some() && only_upper == lower.as_constant();
     let is_set_elsewhere = upper.as_constant().is_none() || !unit.fact_sources(&[], &[array.as_str()]).is_empty();
@@ -150,22 +145,20 @@ fn configured_size(
         return Some(Mitigation::Placeholder { array: array.clone() });
     }
     let in_subscript = unit.store.dependency_closure(&[Condition::at_most(value, upper)?]);
-    for tested_variable in tested_integer_variables(unit, path_condition) {
-        let fit_condition = Condition::at_most(&variable_term(tested_variable), upper)?;
+    for tested in tested_integer_variables(unit, path_condition) {
+        let fit_condition = Condition::at_most(&variable_term(tested), upper)?;
         let fits_on_path = unit.store.with_definitions(Condition::all([path_condition.clone(), fit_condition.clone()]));
         let fits_elsewhere = unit.store.with_definitions(fit_condition);
         if !unit.solver.is_impossible(&[fits_on_path]) || unit.solver.is_impossible(&[fits_elsewhere]) {
             continue;
         }
         // The variable must be a count of the array's elements: it limits the subscript, or it selects this case.
-        let limits = |part: &Condition| {
-            part.mentions(tested_variable)
-                && part.any_variable(&mut |other_variable| in_subscript.contains(&other_variable))
-        };
+        let limits =
+            |part: &Condition| part.mentions(tested) && part.any_variable(&mut |other| in_subscript.contains(&other));
         if path_condition.conjuncts().iter().any(limits)
-            || unit.checker().unique_value(path_condition, &variable_term(tested_variable)).is_some()
+            || unit.checker().unique_value(path_condition, &variable_term(tested)).is_some()
         {
-            let variable = unit.store.variables.info(tested_variable).text.to_string();
+            let variable = unit.store.variables.info(tested).text.to_string();
             return Some(Mitigation::ConfiguredSize { variable, array: array.clone() });
         }
     }
@@ -210,9 +203,8 @@ fn zero_capacity(
     match &obligation.subject {
         Subject::Subscript(BoundedSubscript { array, lower, upper, .. }) => {
             let is_empty = Condition::at_most(lower, upper.as_ref()?) == Some(Condition::False);
-            let is_unused =
-                checked.arrays.iter().any(|named_array| named_array.name == *array && named_array.has_zero_capacity)
-                    || is_empty && !unit.fact_sources(&[], &[array.as_str()]).is_empty();
+            let is_unused = checked.arrays.iter().any(|named| named.name == *array && named.has_zero_capacity)
+                || is_empty && !unit.fact_sources(&[], &[array.as_str()]).is_empty();
             is_unused.then(|| Mitigation::ZeroCapacity { name: array.clone() })
         }
         Subject::Callee { .. } => {
@@ -233,8 +225,7 @@ fn zero_capacity(
 
 /// Returns the integer variables of a condition, excluding loop counters.
 fn tested_integer_variables(unit: &SymbolicUnit<'_>, condition: &Condition) -> Vec<SymbolicVariable> {
-    let (mut variables, truths) = (Vec::new(), boolean_variables(condition));
-    condition.collect_variables(&mut variables);
+    let (mut variables, truths) = (condition_variables(condition), boolean_variables(condition));
     variables.sort_unstable();
     variables.dedup();
     variables.retain(|variable| {
@@ -251,15 +242,10 @@ fn untracked_test(
     obligation: &Obligation,
 ) -> Option<Mitigation> {
     let Subject::Subscript(subscript) = &obligation.subject else { return None };
-    let mut variables = Vec::new();
-    collect_variables(&subscript.value, &mut variables);
-    let untracked = variables.into_iter().find(|&variable| unit.store.is_opaque(variable))?;
+    let untracked = term_variables(&subscript.value).into_iter().find(|&variable| unit.store.is_opaque(variable))?;
     let guarded_path = Condition::all([checked.path_condition.clone(), obligation.guard.clone()]);
-    let (tests, other_conjuncts): (Vec<Condition>, Vec<Condition>) = guarded_path
-        .conjuncts()
-        .iter()
-        .cloned()
-        .partition(|part| part.mentions(untracked) && is_branch_condition(unit, part));
+    let is_test = |part: &Condition| part.mentions(untracked) && is_branch_condition(unit, part);
+    let (tests, other_conjuncts): (Vec<_>, Vec<_>) = guarded_path.conjuncts().iter().cloned().partition(is_test);
     if tests.is_empty() || tests.iter().any(|test| matches!(test, Condition::Compare(Relation::Zero, _))) {
         return None;
     }
@@ -292,7 +278,7 @@ fn may_be_one_by_design(unit: &SymbolicUnit<'_>, checked: &CheckedStatement, equ
     equality.right.is_none()
         && (checked.path_condition.conjuncts().iter().any(selects_case)
             || any_variable(&equality.left.1, &mut |variable| !is_argument(variable))
-            || checked.unproved.iter().any(|&index| comes_from_call(&checked.obligations[index]))
+            || checked.unproved_obligations().any(comes_from_call)
             || checked.arrays.iter().any(|array| array.has_named_bounds && array.extents.iter().any(is_unit_extent)))
 }
 
@@ -303,7 +289,7 @@ fn may_be_equal_by_design(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatemen
     let Some((_, right)) = &equality.right else { return false };
     let is_set_elsewhere = |extent: &Term| any_variable(extent, &mut |variable| !is_argument_value(unit, variable));
     let matches_shapes =
-        checked.unproved.iter().all(|&index| matches!(checked.obligations[index].subject, Subject::Shapes { .. }));
+        checked.unproved_obligations().all(|obligation| matches!(obligation.subject, Subject::Shapes { .. }));
     is_set_elsewhere(right)
         || is_set_elsewhere(&equality.left.1)
         || matches_shapes && !unit.fact_sources(&[], &[equality.array.as_str()]).is_empty()
@@ -326,7 +312,7 @@ pub(super) fn within_actual_condition(
     let obligation = &checked.obligations[number];
     let enclosing = accesses.iter().filter(|access| access.span.encloses(obligation.span));
     let access = enclosing.max_by_key(|access| access.span.start)?;
-    let key = ArrayKey { symbol: access.dummy, components: Vec::new() };
+    let key = ArrayKey::new(access.dummy, &[]);
     let dimensions = unit.entry_dimensions(&key)?;
     let loops = [checked.enclosing_loops.as_slice(), &obligation.regions].concat();
     let storage = variable_term(unit.entry_variable(&key, Aspect::Storage));

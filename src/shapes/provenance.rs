@@ -13,7 +13,7 @@ const MAX_SHOWN_FACTS: usize = 5;
 pub(super) fn add_fact_remarks(unit: &mut SymbolicUnit<'_>, checked: &CheckedStatement, finding: &mut Finding) {
     let blamed_obligations: Vec<&Obligation> = match (&checked.verdict, &checked.counterexample) {
         (Verdict::Fails(number, _), _) | (_, Some((number, _))) => vec![&checked.obligations[*number]],
-        _ => checked.unproved.iter().map(|&number| &checked.obligations[number]).collect(),
+        _ => checked.unproved_obligations().collect(),
     };
     let mut conditions: Vec<Condition> =
         blamed_obligations.iter().map(|obligation| obligation.condition.clone()).collect();

@@ -81,10 +81,8 @@ impl<'v> Schedule<'v> {
     pub(super) fn new_components(&self) -> Vec<bool> {
         let mut is_new = Vec::with_capacity(self.components.len());
         for ScheduledComponent { units, callees, .. } in &self.components {
-            is_new.push(
-                callees.iter().any(|&callee| is_new[callee])
-                    || !units.iter().all(|&unit| self.view.repeats_primary(unit)),
-            );
+            let calls_new = callees.iter().any(|&callee| is_new[callee]);
+            is_new.push(calls_new || !units.iter().all(|&unit| self.view.repeats_primary(unit)));
         }
         is_new
     }
@@ -109,18 +107,18 @@ impl<'v> Schedule<'v> {
                 component.callees.iter().for_each(|&callee| is_wanted[callee] = true);
             }
         }
-        let wanted_indices: Vec<usize> = (0..is_wanted.len()).filter(|&index| is_wanted[index]).collect();
+        let wanted: Vec<usize> = (0..is_wanted.len()).filter(|&index| is_wanted[index]).collect();
         let results: Vec<OnceLock<Arc<ComponentShapes>>> = self.components.iter().map(|_| OnceLock::new()).collect();
-        match cache.filter(|_| self.statement_count(&wanted_indices) >= MIN_STATEMENTS_TO_STORE) {
-            None => self.analyse(&wanted_indices, request, &results),
+        match cache.filter(|_| self.statement_count(&wanted) >= MIN_STATEMENTS_TO_STORE) {
+            None => self.analyse(&wanted, request, &results),
             Some(cache) => cache.update(self.view, &|stored: Option<StoredComponents>| {
-                let (keys, stored) = (self.input_hashes(&wanted_indices), stored.unwrap_or_default().0);
+                let (keys, stored) = (self.input_hashes(&wanted), stored.unwrap_or_default().0);
                 for (&index, key) in &keys {
                     if let Some(result) = key.and_then(|key| stored.get(&key)) {
                         results[index].get_or_init(|| Arc::clone(result));
                     }
                 }
-                self.analyse(&wanted_indices, request, &results);
+                self.analyse(&wanted, request, &results);
                 let keyed = |(&index, &key): (&usize, &Option<u128>)| key.zip(results[index].get().cloned());
                 StoredComponents(keys.iter().filter_map(keyed).collect())
             }),
@@ -128,10 +126,9 @@ impl<'v> Schedule<'v> {
         results.into_iter().filter_map(OnceLock::into_inner).collect()
     }
 
-    /// Fills in the missing results of the `wanted_indices` components.
-    fn analyse(&self, wanted_indices: &[usize], request: &FileRequest<'v>, results: &[OnceLock<Arc<ComponentShapes>>]) {
-        let missing: Vec<usize> =
-            wanted_indices.iter().copied().filter(|&index| results[index].get().is_none()).collect();
+    /// Fills in the missing results of the wanted components.
+    fn analyse(&self, wanted: &[usize], request: &FileRequest<'v>, results: &[OnceLock<Arc<ComponentShapes>>]) {
+        let missing: Vec<usize> = wanted.iter().copied().filter(|&index| results[index].get().is_none()).collect();
         tracing::debug!(path = ?self.view.path(), analysed = missing.len(), of = self.components.len(), "components");
         let Schedule { view, program, other_summaries: summaries, ref components, .. } = *self;
         let next = AtomicUsize::new(0);
@@ -148,14 +145,14 @@ impl<'v> Schedule<'v> {
 
     /// Returns a hash of the inputs of each wanted component, apart from the facts about the program, on which the
     /// stored results depend as a whole. The hash is `None` if it cannot be computed.
-    fn input_hashes(&self, wanted_indices: &[usize]) -> BTreeMap<usize, Option<u128>> {
+    fn input_hashes(&self, wanted: &[usize]) -> BTreeMap<usize, Option<u128>> {
         let (tree, texts) = (self.view.tree(), self.view.procedure_texts());
         let declarations = tree.statements.iter().zip(&tree.source.statements);
         let declarations = declarations.filter(|(statement, _)| matches!(statement.kind, declarative!()));
         let declarations: Vec<&[u8]> = declarations.map(|(_, logical)| tree.source.text(logical)).collect();
         let file_digest = digest(&(declarations, self.view.names().meaning_fingerprint(tree)));
         let mut keys: BTreeMap<usize, Option<u128>> = BTreeMap::new();
-        for &index in wanted_indices {
+        for &index in wanted {
             let ScheduledComponent { units, is_outermost, callees, .. } = &self.components[index];
             let unit_texts =
                 Vec::from_iter(units.iter().map(|&unit| (unit, tree.units[unit].first, texts.unit_digest(unit))));
@@ -169,13 +166,8 @@ impl<'v> Schedule<'v> {
                     Some(self.other_summaries.procedure_digest(file, module, name))
                 }
             });
-            let dependency_digests: Option<Vec<u128>> =
-                callees.iter().map(|callee| keys[callee]).chain(summaries).collect();
-            keys.insert(
-                index,
-                dependency_digests
-                    .map(|dependency_digests| digest(&(file_digest, unit_texts, is_outermost, dependency_digests))),
-            );
+            let digests: Option<Vec<u128>> = callees.iter().map(|callee| keys[callee]).chain(summaries).collect();
+            keys.insert(index, digests.map(|digests| digest(&(file_digest, unit_texts, is_outermost, digests))));
         }
         keys
     }

@@ -2,15 +2,18 @@
 
 use camfort_math::symbolic::{Condition, constant, difference, product};
 use camfort_semantics::flow::{is_statement_function, may_be_scalar};
+use camfort_source::Span;
 use camfort_syntax::visit::{walk_indices, walk_subexpressions};
 use camfort_syntax::{
     Argument, ArgumentValue, CaseRange, ConcurrentHeader, ConstructKind, DoControl, Expression, ExpressionKind,
-    InputOutput, Name, Reference, StatementId, StatementKind, declarative,
+    Identifier, InputOutput, Name, Reference, StatementId, StatementKind, declarative,
 };
 
 use super::collect::{Extents, ObligationCollector};
 use super::rules;
-use crate::forward::{Amount, Obligation, Point, StatementObligations, Subject, add_concurrent_counters};
+use crate::forward::{
+    Amount, Obligation, Point, StatementObligations, Subject, add_concurrent_counters, extent_product,
+};
 
 /// Returns the proof obligations of the statement that is being analysed at `point`.
 pub(super) fn obligations(point: &mut Point<'_, '_>) -> StatementObligations {
@@ -34,19 +37,13 @@ fn forall_headers<'t>(point: &Point<'_, 't>) -> Vec<&'t ConcurrentHeader> {
     let tree = point.unit.code.tree;
     let constructs =
         std::iter::successors(tree.construct_of[point.statement], |&construct| tree.constructs[construct].parent);
-    let mut headers: Vec<&ConcurrentHeader> = constructs
-        .filter_map(|construct| {
-            let header = *tree.constructs[construct].headers.first()?;
-            if header == point.statement {
-                return None;
-            }
-            if let StatementKind::ForallConstruct(forall_header) = &tree.statements[header].kind {
-                Some(forall_header.as_ref())
-            } else {
-                None
-            }
-        })
-        .collect();
+    let openings = constructs.filter_map(|construct| tree.constructs[construct].headers.first().copied());
+    let mut headers: Vec<&ConcurrentHeader> = Vec::new();
+    for opening in openings.filter(|&opening| opening != point.statement) {
+        if let StatementKind::ForallConstruct(header) = &tree.statements[opening].kind {
+            headers.push(header);
+        }
+    }
     headers.reverse();
     headers
 }
@@ -145,11 +142,9 @@ impl ObligationCollector {
     }
 
     fn transfer(&mut self, point: &mut Point<'_, '_>, transfer: &InputOutput) {
-        transfer
-            .control
-            .iter()
-            .filter_map(|specifier| specifier.value.as_ref())
-            .for_each(|value| self.visit(point, value));
+        for value in transfer.control.iter().filter_map(|specifier| specifier.value.as_ref()) {
+            self.visit(point, value);
+        }
         let mut defined_names = Vec::new();
         for item in &transfer.items {
             if transfer.operation.is_input() {
@@ -173,9 +168,7 @@ impl ObligationCollector {
                     self.shape(point, bound);
                 }
             }
-            DoControl::While(condition) => {
-                self.shape(point, condition);
-            }
+            DoControl::While(condition) => self.visit(point, condition),
             DoControl::Concurrent(header) => {
                 for control in &header.controls {
                     self.shape(point, &control.lower);
@@ -204,13 +197,7 @@ impl ObligationCollector {
     }
 
     /// Adds the obligation that an array inside a WHERE construct has the same shape as the construct's mask.
-    fn require_mask_conformance(
-        &mut self,
-        point: &mut Point<'_, '_>,
-        shape: &Extents,
-        text: &str,
-        span: camfort_source::Span,
-    ) {
+    fn require_mask_conformance(&mut self, point: &mut Point<'_, '_>, shape: &Extents, text: &str, span: Span) {
         let tree = point.unit.code.tree;
         let Some(header) = where_header(point, point.statement) else { return };
         let StatementKind::WhereConstruct(mask) = &tree.statements[header].kind else { return };
@@ -239,12 +226,7 @@ impl ObligationCollector {
         }
     }
 
-    fn allocate(
-        &mut self,
-        point: &mut Point<'_, '_>,
-        objects: &[Reference],
-        options: &[(camfort_syntax::Identifier, Expression)],
-    ) {
+    fn allocate(&mut self, point: &mut Point<'_, '_>, objects: &[Reference], options: &[(Identifier, Expression)]) {
         for object in objects {
             let Some(list) = object.parts.last().and_then(|part| part.lists.first()) else { continue };
             for item in &list.items {
@@ -269,16 +251,13 @@ impl ObligationCollector {
         }
         let lower = lower.map_or(constant(1), |lower| point.integer(lower));
         let upper = point.integer(upper);
-        let Some(non_negative_condition) =
-            difference(&upper, &lower).and_then(|distance| Condition::at_most(&constant(-1), &distance))
-        else {
-            return;
-        };
+        let Some(distance) = difference(&upper, &lower) else { return };
+        let Some(not_negative) = Condition::at_most(&constant(-1), &distance) else { return };
         let name = object.parts.last().map_or("", |part| point.unit.code.tree.names.text(part.name.name));
         let variables = &point.unit.store.variables;
         let bounds = format!("{}:{}", variables.text(&lower), variables.text(&upper));
         let message = format!("'{name}' is allocated with a negative extent (bounds {bounds})");
-        self.record_anomaly(&rules::EXTENT_NEGATIVE, item.span, non_negative_condition, message, vec![name.to_owned()]);
+        self.record_anomaly(&rules::EXTENT_NEGATIVE, item.span, not_negative, message, vec![name.to_owned()]);
     }
 
     fn pointer_assignment(&mut self, point: &mut Point<'_, '_>, target: &Reference, value: &Expression) {
@@ -294,10 +273,7 @@ impl ObligationCollector {
             let Some(count) = extent.and_then(|extent| product(&required, &extent)) else { return };
             required = count;
         }
-        let Some(extents) = shape else { return };
-        let Some(available) = extents.iter().try_fold(constant(1), |count, extent| product(&count, extent)) else {
-            return;
-        };
+        let Some(available) = shape.and_then(|extents| extent_product(&extents)) else { return };
         let condition = Condition::at_most(&required, &available);
         let text = point.text(value.span);
         let subject = Subject::Sizes {
@@ -311,7 +287,7 @@ impl ObligationCollector {
 fn as_expression(reference: &Reference) -> Expression {
     let first = reference.parts[0].name.span;
     let last = reference.parts.last().map_or(first, |part| part.lists.last().map_or(part.name.span, |list| list.span));
-    let span = camfort_source::Span::new(first.start, last.end);
+    let span = Span::new(first.start, last.end);
     Expression { kind: ExpressionKind::Reference(reference.clone()), span }
 }
 
@@ -333,19 +309,12 @@ fn reallocates_target(point: &Point<'_, '_>, target: &Reference) -> bool {
     if !is_whole_array {
         return false;
     }
+    let code = point.unit.code;
     match target.parts.as_slice() {
         // An associate name is never allocatable, even if its selector is (11.1.3.3).
-        [_] => point.symbol(target).is_some_and(|symbol| point.unit.code.resolved.symbol(symbol).is_allocatable),
+        [_] => point.symbol(target).is_some_and(|symbol| code.resolved.symbol(symbol).is_allocatable),
         // A component that may be allocatable.
-        parts => {
-            let owner = Reference { parts: parts[..parts.len() - 1].iter().cloned().collect() };
-            let type_ = point.unit.code.resolved.type_of(point.unit.code.tree, point.statement, &owner);
-            let component = type_.and_then(|type_| type_.derived()).and_then(|id| {
-                let name = point.unit.code.tree.names.text(parts[parts.len() - 1].name.name);
-                point.unit.code.resolved.component(id, name)
-            });
-            component.is_none_or(|component| component.attributes.allocatable)
-        }
+        _ => code.component_properties(point.statement, target).is_none_or(|properties| properties.allocatable),
     }
 }
 

@@ -2,8 +2,7 @@
 //! accesses, and subscripts that deliberately run into the next column.
 
 use camfort_math::symbolic::{
-    Atom, Condition, SymbolicVariable, Term, any_variable, constant, difference, product, substitute, sum,
-    variable_term,
+    Atom, Condition, Term, any_variable, constant, difference, product, substitute, sum, variable_term,
 };
 use camfort_semantics::flow::canonical_symbol;
 use camfort_semantics::names::SymbolId;
@@ -12,7 +11,8 @@ use camfort_syntax::{Argument, ArgumentValue, ExpressionKind, Reference};
 
 use super::collect::ObligationCollector;
 use crate::forward::{
-    DimensionBounds, DummyAccess, LastAccess, LoopRegionId, Point, ProcedureCall, is_at_least, passed_footprint,
+    DimensionBounds, DummyAccess, LastAccess, LoopRegionId, Point, ProcedureCall, Tolerance, is_at_least,
+    passed_footprint,
 };
 
 impl ObligationCollector {
@@ -36,8 +36,8 @@ impl ObligationCollector {
 
     fn record_last_position(&mut self, point: &Point<'_, '_>, dummy: SymbolId, span: Span, last: Option<Term>) {
         let guard = point.unit.store.entry_conjuncts(&Condition::all([point.path_condition.clone(), self.guard()]));
-        let ends = last.map(|position| LastAccess { position, guard }).into_iter().collect();
-        self.obligations.accesses.push(DummyAccess { dummy, span, last_accesses: ends });
+        let last_accesses = last.map(|position| LastAccess { position, guard }).into_iter().collect();
+        self.obligations.accesses.push(DummyAccess { dummy, span, last_accesses });
     }
 
     /// Records which elements a callee accesses in each of the caller's dummy arrays that the call passes on. These
@@ -129,26 +129,17 @@ pub(super) fn element_count(dimensions: &[DimensionBounds]) -> Option<Term> {
     dimensions.iter().try_fold(constant(1), |count, dimension| product(&count, &dimension.signed_extent()?))
 }
 
-/// Returns whether a subscript deliberately runs over several columns, as in `g(i,1)` for `i = 1, nx*ny`.
+/// Recognises a subscript that deliberately runs over several columns, as in `g(i,1)` for `i = 1, nx*ny`.
 ///
 /// `dimensions` starts at the subscript's own dimension, and `following` holds the later subscripts. The loop must
 /// cover at least two columns without leaving the array. An off-by-one error or a loop over the wrong dimension does
 /// not count.
-pub(super) fn is_multi_column_walk(
+pub(super) fn walk_tolerance(
     point: &mut Point<'_, '_>,
     value: &Term,
     dimensions: &[DimensionBounds],
     following: &[Argument],
-) -> bool {
-    walk_fits(point, value, dimensions, following).unwrap_or(false)
-}
-
-fn walk_fits(
-    point: &mut Point<'_, '_>,
-    value: &Term,
-    dimensions: &[DimensionBounds],
-    following: &[Argument],
-) -> Option<bool> {
+) -> Option<Tolerance> {
     let [current, next, ..] = dimensions else { return None };
     let last = point.unit.store.largest_in_loops(&point.enclosing_loops, value).filter(|last| last != value)?;
     let (length, column) = (difference(&last, &current.lower)?.checked_add_constant(1)?, current.signed_extent()?);
@@ -169,28 +160,23 @@ fn walk_fits(
     let is_at_start =
         |rank: usize| dimensions[1..rank].iter().zip(&subscripts).all(|(bounds, value)| bounds.lower == *value);
     if whole_rank.or(is_partial.then_some(2)).is_some_and(is_at_start) {
-        return Some(true);
+        return Some(Tolerance::MultiColumnWalk);
     }
     // The next subscript selects the first column: it is fixed, or it advances by as many columns as the walk covers.
     let start = subscripts.first()?;
-    let is_counter = |variable: SymbolicVariable| {
-        point
-            .enclosing_loops
-            .iter()
-            .flat_map(|&region| &point.unit.store.regions[region].counters)
-            .any(|counter| counter.variable == variable)
+    let counters = || point.enclosing_loops.iter().flat_map(|&region| &point.unit.store.regions[region].counters);
+    let advances = any_variable(start, &mut |variable| counters().any(|counter| counter.variable == variable));
+    let is_walk = match columns {
+        None => has_whole_columns && whole_rank.is_none() && !advances,
+        Some(columns) if advances => {
+            start.terms().all(|(atom, factor)| matches!(atom, Atom::SymbolicVariable(_)) && factor % columns == 0)
+        }
+        Some(columns) => {
+            let last_column = start.clone().checked_add_constant(columns - 1)?;
+            next.upper.as_ref().is_none_or(|upper| is_at_least(upper, &last_column))
+        }
     };
-    let Some(columns) = columns else {
-        return Some(
-            has_whole_columns && whole_rank.is_none() && !any_variable(start, &mut |variable| is_counter(variable)),
-        );
-    };
-    let is_strided = |(atom, factor): (&Atom, i64)| matches!(atom, Atom::SymbolicVariable(_)) && factor % columns == 0;
-    if any_variable(start, &mut |variable| is_counter(variable)) {
-        return Some(start.terms().all(is_strided));
-    }
-    let last_column = start.clone().checked_add_constant(columns - 1)?;
-    Some(next.upper.as_ref().is_none_or(|upper| is_at_least(upper, &last_column)))
+    is_walk.then_some(Tolerance::MultiColumnWalk)
 }
 
 fn is_linear(term: &Term) -> bool {

@@ -7,10 +7,8 @@ use smallvec::SmallVec;
 
 use super::collect::{Extents, ObligationCollector, section_extent};
 use super::rules;
-use super::storage::is_multi_column_walk;
-use crate::forward::{
-    BoundedSubscript, DimensionBounds, Dimensions, NamedArray, Point, Subject, Tolerance, constant_step,
-};
+use super::storage::walk_tolerance;
+use crate::forward::{BoundedSubscript, DimensionBounds, Dimensions, NamedArray, Point, Subject, constant_step};
 
 impl ObligationCollector {
     /// Adds the bounds obligations for the subscripts of part number `part_index` of a reference, such as `b(j)` in
@@ -31,8 +29,7 @@ impl ObligationCollector {
         let Some(list) = part.lists.first() else {
             let dimensions = dimensions?;
             self.record_array_name(point, prefix, &dimensions);
-            let extents: Extents = dimensions.iter().map(|dimension| dimension.extent.clone()).collect();
-            return extents;
+            return dimensions.iter().map(|dimension| dimension.extent.clone()).collect();
         };
         part.lists.iter().skip(1).for_each(|list| self.argument_list(point, list));
         if may_be_substring(point, prefix, list) {
@@ -76,18 +73,12 @@ impl ObligationCollector {
     fn record_array_name(&mut self, point: &Point<'_, '_>, array: &Reference, dimensions: &[DimensionBounds]) {
         let name = array_name(point, array);
         if self.obligations.arrays.iter().all(|named_array| named_array.name != name) {
-            let extents = dimensions.iter().map(|dimension| dimension.extent.clone()).collect();
             let shapes = point.unit.code.resolved.part_shapes(point.unit.code.tree, point.statement, array);
             let shape = shapes.last().copied().flatten();
             let has_named_bounds = shape.is_some_and(|shape| shape.has_named_bounds);
             let has_zero_capacity = shape.is_some_and(|shape| shape.has_zero_capacity);
-            self.obligations.arrays.push(NamedArray {
-                name,
-                extents,
-                is_contract: false,
-                has_named_bounds,
-                has_zero_capacity,
-            });
+            let named = NamedArray { has_named_bounds, has_zero_capacity, ..NamedArray::new(name, dimensions) };
+            self.obligations.arrays.push(named);
         }
     }
 
@@ -138,17 +129,11 @@ impl ObligationCollector {
             if in_bounds == Some(Condition::True) {
                 return;
             }
-            let walks = site
+            let tolerance = site
                 .remaining_dimensions
-                .is_some_and(|(dimensions, following)| is_multi_column_walk(point, &value, dimensions, following));
+                .and_then(|(dimensions, following)| walk_tolerance(point, &value, dimensions, following));
             let subject = site.subject(point, value, dimension, Condition::True);
-            self.require_with_tolerance(
-                &rules::OUT_OF_BOUNDS,
-                site.item_span,
-                in_bounds,
-                subject,
-                walks.then_some(Tolerance::MultiColumnWalk),
-            );
+            self.require_with_tolerance(&rules::OUT_OF_BOUNDS, site.item_span, in_bounds, subject, tolerance);
         }
     }
 
@@ -205,11 +190,11 @@ fn is_declared_empty(point: &Point<'_, '_>, array: &Reference, dimensions: &[Dim
         let variable = point.unit.code.resolved.symbol(symbol);
         !variable.is_allocatable && !variable.is_pointer && array.parts.len() == 1
     });
-    let is_without = |bounds: &DimensionBounds| {
+    let is_empty = |bounds: &DimensionBounds| {
         let extent = bounds.extent.as_ref().and_then(Term::as_constant);
         extent == Some(0) || extent == Some(1) && bounds.lower.as_constant() == Some(0)
     };
-    is_declared && dimensions.iter().any(is_without)
+    is_declared && dimensions.iter().any(is_empty)
 }
 
 /// Returns whether `x(a:b)` may be a substring instead of an array section, because the declaration of `x` was not

@@ -14,7 +14,7 @@ use camfort_syntax::{
 use super::file::UnitAnalysis;
 use super::text;
 use crate::forward::{
-    AssumptionOptions, CheckedStatement, DummySummary, Footprint, ProcedureSummary, SharedChanges, SummaryParts,
+    AssumptionOptions, CheckedStatement, DummySummary, Footprint, ProcedureSummary, ReturnCondition, SharedChanges,
     SymbolicUnit, summarise,
 };
 
@@ -28,15 +28,15 @@ impl UnitAnalysis<'_> {
     ) -> Option<ProcedureSummary> {
         let subprogram = self.context.calls.procedures.subprogram(id)?;
         let last = *unit.code.flow.statements.last()?;
-        let mut parts = SummaryParts {
+        let mut summary = ProcedureSummary {
             result_extents: result_extents(unit, last, subprogram),
             shared_changes: shared_changes(unit),
             may_stop: may_stop(unit),
             has_stop: !unit.code.stopping_calls.is_empty()
                 || unit.code.flow.statements.iter().any(|&id| unit.code.ends_program(id)),
-            ..self.declared_parts(unit, subprogram, is_changed)
+            ..self.declared_summary(unit, subprogram, is_changed)
         };
-        for (dummy, symbol) in parts.dummies.iter_mut().zip(&unit.code.dummies) {
+        for (dummy, symbol) in summary.dummies.iter_mut().zip(&unit.code.dummies) {
             dummy.footprint = symbol.and_then(|symbol| footprints.remove(&symbol)).unwrap_or_default();
         }
         let options = AssumptionOptions {
@@ -44,7 +44,7 @@ impl UnitAnalysis<'_> {
             text: &text::obligation_text,
             includes_possible: self.request.report_possible,
         };
-        Some(summarise(unit, parts, checked, &options))
+        Some(summarise(unit, summary, checked, &options))
     }
 
     /// Creates the initial summaries of mutually recursive procedures. Each procedure is assumed to change every
@@ -62,11 +62,8 @@ impl UnitAnalysis<'_> {
         expect(&SharedChanges::default());
         let mut changes = SharedChanges::default();
         for &unit in cycle {
-            changes.add_all(
-                &self
-                    .with_unit(unit, |symbolic_unit| shared_changes(symbolic_unit))
-                    .unwrap_or_else(|_| SharedChanges::everything()),
-            );
+            let unit_changes = self.with_unit(unit, |symbolic_unit| shared_changes(symbolic_unit));
+            changes.add_all(&unit_changes.unwrap_or_else(|_| SharedChanges::everything()));
         }
         expect(&changes);
     }
@@ -75,22 +72,22 @@ impl UnitAnalysis<'_> {
     /// changes to non-local variables.
     fn initial_summary(&self, id: UnitId) -> Option<ProcedureSummary> {
         let subprogram = self.context.calls.procedures.subprogram(id)?;
-        let mut parts = self.with_unit(id, |unit| self.declared_parts(unit, subprogram, may_be_changed)).ok()?;
-        for dummy in &mut parts.dummies {
+        let mut summary = self.with_unit(id, |unit| self.declared_summary(unit, subprogram, may_be_changed)).ok()?;
+        for dummy in &mut summary.dummies {
             (dummy.has_explicit_shape, dummy.dimensions) = (false, None);
         }
-        Some(ProcedureSummary::from_interface(parts))
+        Some(summary)
     }
 
-    /// Builds the parts of a summary that follow from declarations alone. These parts assume that the procedure may end
-    /// the program and changes only its arguments.
-    fn declared_parts(
+    /// Builds a summary from declarations alone. It assumes that the procedure has no preconditions, may end the
+    /// program and changes only its arguments.
+    fn declared_summary(
         &self,
         unit: &mut SymbolicUnit<'_>,
         subprogram: &Subprogram,
         is_changed: impl Fn(&SymbolicUnit<'_>, SymbolId) -> bool,
-    ) -> SummaryParts {
-        SummaryParts {
+    ) -> ProcedureSummary {
+        ProcedureSummary {
             name: self.context.tree.names.text(subprogram.name.name).to_owned(),
             file: self.path.to_path_buf(),
             dummies: self.dummies(unit, subprogram, is_changed),
@@ -98,6 +95,11 @@ impl UnitAnalysis<'_> {
             shared_changes: SharedChanges::default(),
             may_stop: true,
             has_stop: true,
+            returns: ReturnCondition::UNKNOWN,
+            allocations: Vec::new(),
+            assumptions: Vec::new(),
+            provisos: Vec::new(),
+            variables: Vec::new(),
         }
     }
 
@@ -123,7 +125,7 @@ impl UnitAnalysis<'_> {
                 continue;
             };
             let variable = symbol.map(|symbol| resolved.symbol(symbol));
-            let key = symbol.map(|symbol| ArrayKey { symbol, components: Vec::new() });
+            let key = symbol.map(|symbol| ArrayKey::new(symbol, &[]));
             let has_shape = variable.is_some_and(|variable| variable.shape.is_some());
             let is_explicit = has_shape && symbol.is_some_and(|symbol| self.declared_arrays.has_explicit_shape(symbol));
             let dimensions = key.and_then(|key| unit.entry_dimensions(&key)).map(|dimensions| dimensions.to_vec());
@@ -158,7 +160,7 @@ fn result_extents(unit: &mut SymbolicUnit<'_>, last: StatementId, subprogram: &S
     if result.is_allocatable || result.is_pointer {
         return None;
     }
-    let key = ArrayKey { symbol, components: Vec::new() };
+    let key = ArrayKey::new(symbol, &[]);
     unit.entry_dimensions(&key)?.iter().map(|dimension| dimension.extent.clone()).collect()
 }
 

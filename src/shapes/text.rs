@@ -2,7 +2,9 @@
 
 use camfort_diagnostics::counts::capitalised;
 use camfort_diagnostics::{Finding, Location, Mark, Rule};
-use camfort_math::symbolic::{Condition, SymbolicVariable, Term, collect_variables, evaluate_term, substitute};
+use camfort_math::symbolic::{
+    Atom, Condition, SymbolicVariable, Term, difference, evaluate_term, substitute, variable_term,
+};
 use camfort_solve::conditions::Model;
 use camfort_source::Span;
 
@@ -10,8 +12,8 @@ use super::listed::UndecidedStatement;
 use super::reasons::Mitigation;
 use super::rules;
 use crate::forward::{
-    BoundedSubscript, CheckedStatement, Equality, Instance, Obligation, Subject, SymbolicUnit, VariableOrigin, Verdict,
-    all_unproved_have_rule, boolean_variables, is_at_least,
+    Amount, BoundedSubscript, CheckedStatement, Counter, Equality, Instance, Obligation, Subject, SymbolicUnit,
+    VariableOrigin, Verdict, boolean_variables, condition_variables, is_at_least, term_variables,
 };
 
 /// The maximum number of obligations that one finding lists.
@@ -44,7 +46,7 @@ pub(super) fn finding(
 /// Describes a statement whose verdict is undecided.
 pub(super) fn undecided_statement(unit: &SymbolicUnit<'_>, checked: &CheckedStatement) -> Option<UndecidedStatement> {
     let Verdict::Undecided(gap) = checked.verdict else { return None };
-    let open = checked.unproved.iter().map(|&number| &checked.obligations[number]);
+    let open = checked.unproved_obligations();
     Some(UndecidedStatement {
         line: line_of(unit, unit.code.tree.statements[checked.statement].span),
         obligations: open.map(|obligation| (obligation.rule, obligation_text(unit, obligation))).collect(),
@@ -123,12 +125,8 @@ fn failure_finding(
 
 /// Returns a name that stands for two values in a message, such as those before and after a READ statement.
 fn ambiguous_name(unit: &SymbolicUnit<'_>, obligation: &Obligation, instance: Option<&Instance>) -> Option<String> {
-    let mut variables = Vec::new();
-    obligation
-        .subject
-        .terms()
-        .into_iter()
-        .for_each(|term| collect_variables(&in_iteration(unit, term, instance), &mut variables));
+    let terms = obligation.subject.terms().into_iter();
+    let variables: Vec<_> = terms.flat_map(|term| term_variables(&in_iteration(unit, term, instance))).collect();
     let name = |variable: &SymbolicVariable| &unit.store.variables.info(*variable).text;
     let ambiguous =
         variables.iter().find(|&left| variables.iter().any(|right| right != left && name(right) == name(left)))?;
@@ -231,10 +229,8 @@ fn in_iteration(unit: &SymbolicUnit<'_>, term: &Term, instance: Option<&Instance
     let Some(instance) = instance else { return term.clone() };
     let replace = |variable: SymbolicVariable| {
         instance.iterations.iter().find_map(|iteration| {
-            let index = unit.store.regions[iteration.region]
-                .counters
-                .iter()
-                .position(|counter| counter.variable == variable)?;
+            let counters = &unit.store.regions[iteration.region].counters;
+            let index = counters.iter().position(|counter| counter.variable == variable)?;
             iteration.value(&unit.store.regions, index)
         })
     };
@@ -277,18 +273,17 @@ fn add_iteration_notes(unit: &SymbolicUnit<'_>, instance: &Instance, obligation:
 fn fix_hint(
     unit: &SymbolicUnit<'_>,
     subscript: &BoundedSubscript,
-    counter: &crate::forward::Counter,
+    counter: &Counter,
     is_last: bool,
     instance: &Instance,
 ) -> Option<String> {
-    let slope = subscript.value.coefficient(&camfort_math::symbolic::Atom::SymbolicVariable(counter.variable));
-    if slope.abs() != 1 || counter.value != camfort_math::symbolic::variable_term(counter.variable) {
+    let slope = subscript.value.coefficient(&Atom::SymbolicVariable(counter.variable));
+    if slope.abs() != 1 || counter.value != variable_term(counter.variable) {
         return None;
     }
     let value = in_iteration(unit, &subscript.value, Some(instance));
-    let below =
-        camfort_math::symbolic::difference(&subscript.lower, &value)?.as_constant().filter(|&distance| distance > 0);
-    let above = subscript.upper.as_ref().and_then(|upper| camfort_math::symbolic::difference(&value, upper));
+    let below = difference(&subscript.lower, &value)?.as_constant().filter(|&distance| distance > 0);
+    let above = subscript.upper.as_ref().and_then(|upper| difference(&value, upper));
     let above = above.and_then(|distance| distance.as_constant()).filter(|&distance| distance > 0);
     let excess = below.or(above)?;
     let end = if is_last { counter.last.clone()? } else { counter.first.clone() };
@@ -334,9 +329,10 @@ fn contradiction_finding(
     with_earlier: bool,
     earlier: &[&Obligation],
 ) -> Finding {
-    let message = match with_earlier {
-        true => "The array sizes that this statement requires contradict those of earlier statements",
-        false => "The array sizes that this statement requires contradict each other",
+    let message = if with_earlier {
+        "The array sizes that this statement requires contradict those of earlier statements"
+    } else {
+        "The array sizes that this statement requires contradict each other"
     };
     let mut finding = Finding::new(&rules::CONTRADICTORY_SIZES, location(unit, checked), message);
     let quoted = checked.unproved.iter().flat_map(|&number| checked.obligations[number].subject.quoted_code());
@@ -350,12 +346,8 @@ pub(super) fn obligation_text(unit: &SymbolicUnit<'_>, obligation: &Obligation) 
     let variables = &unit.store.variables;
     match &obligation.subject {
         Subject::Subscript(subscript) => {
-            format!(
-                "subscript {} of '{}' must be within {}",
-                subscript.dimension.0,
-                subscript.reference,
-                bounds_text(unit, subscript)
-            )
+            let bounds = bounds_text(unit, subscript);
+            format!("subscript {} of '{}' must be within {bounds}", subscript.dimension.0, subscript.reference)
         }
         Subject::Shapes { left, right, dimension } => {
             let (left_extent, right_extent) = (variables.extent_text(&left.1), variables.extent_text(&right.1));
@@ -365,11 +357,8 @@ pub(super) fn obligation_text(unit: &SymbolicUnit<'_>, obligation: &Obligation) 
             )
         }
         Subject::Sizes { available, required } => {
-            format!(
-                "{}, and {}",
-                available.text(&variables.text(&available.number)),
-                required.text(&variables.text(&required.number))
-            )
+            let text = |amount: &Amount| amount.text(&variables.text(&amount.number));
+            format!("{}, and {}", text(available), text(required))
         }
         Subject::Callee { procedure, line, text, .. } => format!("in '{procedure}' (line {line}), {text}"),
     }
@@ -383,7 +372,8 @@ fn equality_finding(
 ) -> Finding {
     let variables = &unit.store.variables;
     let Equality { array, left, right, slack } = equality;
-    let concerns_callee = all_unproved_have_rule(checked, &rules::CALL_BREAKS_ASSUMPTION);
+    let concerns_callee =
+        checked.unproved_obligations().all(|obligation| obligation.rule == &rules::CALL_BREAKS_ASSUMPTION);
     let left_extent = variables.extent_text(&left.1);
     let (rule, condition) = match right {
         Some(right) => {
@@ -396,10 +386,8 @@ fn equality_finding(
                 0 => format!("are equal: {left_extent} = {right_extent}"),
                 _ => format!("differ by at most {slack}: they are {left_extent} and {right_extent}"),
             };
-            (
-                &rules::ONLY_WHEN_SQUARE,
-                format!("extents of '{array}' in dimensions {} and {} {relation}", left.0, right.0),
-            )
+            let condition = format!("extents of '{array}' in dimensions {} and {} {relation}", left.0, right.0);
+            (&rules::ONLY_WHEN_SQUARE, condition)
         }
         None => (&rules::ONLY_WHEN_ONE, format!("extent of '{array}' in dimension {} is 1: {left_extent} = 1", left.0)),
     };
@@ -429,21 +417,17 @@ fn possible_failure_finding(
 ) -> Finding {
     let obligation = &checked.obligations[number];
     let value = |variable: SymbolicVariable| model.get(&variable).copied().unwrap_or(0);
-    let mut values: Vec<String> = Vec::new();
-    let mut variables = Vec::new();
-    checked.path_condition.collect_variables(&mut variables);
-    obligation.guard.collect_variables(&mut variables);
-    obligation.condition.collect_variables(&mut variables);
+    let conditions = [&checked.path_condition, &obligation.guard, &obligation.condition];
+    let mut variables: Vec<_> = conditions.into_iter().flat_map(condition_variables).collect();
     variables.sort_unstable();
     variables.dedup();
-    let mut truths: Vec<SymbolicVariable> = boolean_variables(&checked.path_condition);
-    truths.extend(
-        variables
-            .iter()
-            .filter(|&&variable| matches!(unit.store.variables.info(variable).origin, VariableOrigin::Data(_))),
-    );
-    for variable in variables.into_iter().filter(|variable| !truths.contains(variable)) {
-        values.push(format!("{} = {}", unit.store.variables.info(variable).text, value(variable)));
+    let truths = boolean_variables(&checked.path_condition);
+    let mut values: Vec<String> = Vec::new();
+    for variable in variables {
+        let info = unit.store.variables.info(variable);
+        if !truths.contains(&variable) && !matches!(info.origin, VariableOrigin::Data(_)) {
+            values.push(format!("{} = {}", info.text, value(variable)));
+        }
     }
     let number_of = |term: &Term| {
         evaluate_term(term, &value).map_or_else(|| unit.store.variables.text(term), |value| value.to_string())
@@ -465,20 +449,14 @@ fn possible_failure_finding(
             )
         }
         Subject::Sizes { available, required } => {
-            format!(
-                "{}, but {}",
-                available.text(&number_of(&available.number)),
-                required.text(&number_of(&required.number))
-            )
+            let text = |amount: &Amount| amount.text(&number_of(&amount.number));
+            format!("{}, but {}", text(available), text(required))
         }
         Subject::Callee { .. } => obligation_text(unit, obligation),
     };
     let values_clause = if values.is_empty() { String::new() } else { format!(" for {}", values.join(", ")) };
-    let mut finding = Finding::new(
-        &rules::MAY_FAIL,
-        location(unit, checked),
-        format!("The statement may fail{values_clause}: {description}"),
-    );
+    let message = format!("The statement may fail{values_clause}: {description}");
+    let mut finding = Finding::new(&rules::MAY_FAIL, location(unit, checked), message);
     record_failed_obligation(unit, obligation, &mut finding);
     finding
 }

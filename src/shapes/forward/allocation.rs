@@ -3,10 +3,10 @@
 use camfort_math::symbolic::{Condition, Relation, Term};
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::forms::as_reference;
-use camfort_syntax::{Reference, StatementId, StatementKind};
+use camfort_syntax::{Reference, StatementKind};
 
 use super::call::CallSubstitution;
-use super::state::{DimensionBounds, Dimensions, SymbolicState, explicit_dimension};
+use super::state::{Dimensions, SymbolicState, explicit_dimension};
 use super::step::Execution;
 use super::store::EntryVariable;
 use super::summary::CalleeAllocation;
@@ -37,11 +37,9 @@ impl SymbolicUnit<'_> {
                 continue;
             }
             let root = self.code.root(key.symbol);
-            if (is_in_result || root != EntryVariable::Local)
-                && other_exits
-                    .iter()
-                    .all(|(_, exit_state)| self.changed_shape(exit_state, key).flatten().as_ref() == Some(&dimensions))
-            {
+            let has_same_bounds =
+                |(_, state): &(_, _)| self.changed_shape(state, key).flatten().as_ref() == Some(&dimensions);
+            if (is_in_result || root != EntryVariable::Local) && other_exits.iter().all(has_same_bounds) {
                 let components =
                     key.components.iter().map(|&name| self.code.tree.names.text(name).to_owned()).collect();
                 allocations.push(CalleeAllocation { root, components, bounds });
@@ -57,21 +55,19 @@ impl SymbolicUnit<'_> {
         before: &SymbolicState,
         state: &mut SymbolicState,
         execution: &Execution<'_>,
-        id: StatementId,
         kind: &StatementKind,
     ) -> Option<()> {
+        let id = execution.statement;
         let calls = self.code.calls(id);
         let (call, result) = if let StatementKind::Assignment { target, value } = kind {
             // A defined assignment need not copy the bounds.
-            (
-                calls.call_for(as_reference(value)?).filter(|_| calls.operation_ending_with(value).is_none())?,
-                Some(target),
-            )
+            let call = calls.call_for(as_reference(value)?).filter(|_| calls.operation_ending_with(value).is_none())?;
+            (call, Some(target))
         } else {
             (calls.all.iter().find(|call| !call.site.is_function)?, None)
         };
         let callee = call.callee().filter(|callee| !callee.allocations.is_empty())?;
-        let mut point = self.point(before, execution, id);
+        let mut point = self.point(before, execution);
         let mut binding = CallSubstitution::new(callee, call.site);
         for CalleeAllocation { root, components, bounds } in &callee.allocations {
             let whole_object_key = |reference: &Reference| {
@@ -85,7 +81,7 @@ impl SymbolicUnit<'_> {
                     binding.actual_argument(*position).and_then(as_reference).and_then(whole_object_key)
                 }
                 EntryVariable::Global(name) => {
-                    point.unit.code.global_symbol(name).map(|symbol| ArrayKey { symbol, components: Vec::new() })
+                    point.unit.code.global_symbol(name).map(|symbol| ArrayKey::new(symbol, &[]))
                 }
             };
             let components =
@@ -96,13 +92,11 @@ impl SymbolicUnit<'_> {
             if !point.unit.code.mentioned.contains(&key) {
                 continue;
             }
-            let mut dimension = |(lower, upper): &(Term, Term)| -> Option<DimensionBounds> {
-                explicit_dimension(
-                    binding.translate_term(&mut point, lower)?,
-                    binding.translate_term(&mut point, upper)?,
-                )
+            let dimension = |(lower, upper): &(Term, Term)| {
+                let lower = binding.translate_term(&mut point, lower)?;
+                explicit_dimension(lower, binding.translate_term(&mut point, upper)?)
             };
-            if let Some(dimensions) = bounds.iter().map(&mut dimension).collect::<Option<Dimensions>>() {
+            if let Some(dimensions) = bounds.iter().map(dimension).collect::<Option<Dimensions>>() {
                 point.unit.history.set_array(state, &key, Some(dimensions));
             }
         }

@@ -3,7 +3,7 @@
 use camfort_diagnostics::Rule;
 use camfort_math::symbolic::{Condition, Relation, SymbolicVariable, Term, constant, substitute, variable_term};
 use camfort_project::program::calls::CallSite;
-use camfort_semantics::names::{BaseType, SymbolType};
+use camfort_semantics::names::SymbolType;
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::{Expression, ExpressionKind, Reference};
 use rustc_hash::FxHashMap;
@@ -14,8 +14,8 @@ use super::footprint::{Footprint, LastAccess};
 use super::obligation::{Obligation, Subject};
 use super::point::Point;
 use super::state::DimensionBounds;
-use super::store::{Aspect, EntryValue, EntryVariable, VariableInfo, VariableOrigin};
-use super::summary::ProcedureSummary;
+use super::store::{Aspect, EntryValue, EntryVariable, VariableOrigin, condition_variables, term_variables};
+use super::summary::{DummySummary, ProcedureSummary};
 
 /// Maps the symbolic variables of a callee to terms of the caller, for one call.
 pub struct CallSubstitution<'c> {
@@ -42,17 +42,13 @@ impl<'c> CallSubstitution<'c> {
 
     /// Translates a term of the callee into the caller's terms.
     pub fn translate_term(&mut self, point: &mut Point<'_, '_>, term: &Term) -> Option<Term> {
-        let mut variables = Vec::new();
-        camfort_math::symbolic::collect_variables(term, &mut variables);
-        self.bind(point, variables)?;
+        self.bind(point, term_variables(term))?;
         substitute(term, &|variable| self.terms.get(&variable).cloned())
     }
 
     /// Translates a condition of the callee into the caller's terms.
     pub fn translate_condition(&mut self, point: &mut Point<'_, '_>, condition: &Condition) -> Option<Condition> {
-        let mut variables = Vec::new();
-        condition.collect_variables(&mut variables);
-        self.bind(point, variables)?;
+        self.bind(point, condition_variables(condition))?;
         condition.substitute(&|variable| self.terms.get(&variable).cloned())
     }
 
@@ -66,43 +62,27 @@ impl<'c> CallSubstitution<'c> {
         bound.collect()
     }
 
-    fn bind(&mut self, point: &mut Point<'_, '_>, variables: Vec<SymbolicVariable>) -> Option<()> {
-        let mut pending = variables;
+    fn bind(&mut self, point: &mut Point<'_, '_>, mut pending: Vec<SymbolicVariable>) -> Option<()> {
         let mut copied: Vec<(SymbolicVariable, SymbolicVariable)> = Vec::new();
         while let Some(variable) = pending.pop() {
             if self.terms.contains_key(&variable) {
                 continue;
             }
             let info = self.callee.variables.get(variable.0 as usize)?;
-            let caller_term = match &info.origin {
-                VariableOrigin::Entry(entry) => self.entry_term(point, entry),
-                VariableOrigin::Element
-                | VariableOrigin::Counter
-                | VariableOrigin::Joined
-                | VariableOrigin::Opaque(_)
-                | VariableOrigin::Data(_) => None,
-            };
-            let term = match caller_term {
-                Some(term) => term,
-                None => {
-                    let origin = match &info.origin {
-                        VariableOrigin::Entry(_)
-                        | VariableOrigin::Element
-                        | VariableOrigin::Opaque(_)
-                        | VariableOrigin::Data(_) => VariableOrigin::Opaque(ThinVec::new()),
-                        origin @ (VariableOrigin::Counter | VariableOrigin::Joined) => origin.clone(),
-                    };
-                    let region = point.region();
-                    let copy = VariableInfo { text: info.text.clone(), region, origin, definition: None };
-                    let copy = point.unit.store.variables.add(copy);
-                    if let Some(definition) = &info.definition {
-                        definition.collect_variables(&mut pending);
-                    }
-                    copied.push((variable, copy));
-                    variable_term(copy)
-                }
-            };
-            self.terms.insert(variable, term);
+            if let VariableOrigin::Entry(entry) = &info.origin
+                && let Some(term) = self.entry_term(point, entry)
+            {
+                self.terms.insert(variable, term);
+                continue;
+            }
+            let is_modelled = matches!(info.origin, VariableOrigin::Counter | VariableOrigin::Joined);
+            let origin = if is_modelled { info.origin.clone() } else { VariableOrigin::Opaque(ThinVec::new()) };
+            let copy = point.fresh(info.text.clone(), origin);
+            if let Some(definition) = &info.definition {
+                definition.collect_variables(&mut pending);
+            }
+            copied.push((variable, copy));
+            self.terms.insert(variable, variable_term(copy));
         }
         for (variable, copy) in copied {
             if let Some(definition) = &self.callee.variables[variable.0 as usize].definition {
@@ -123,34 +103,29 @@ impl<'c> CallSubstitution<'c> {
                 Aspect::Storage => {
                     point.unit.obligation_source.passed_element_count(point, self.actual_argument(*position)?)
                 }
-                Aspect::Value if entry.components.is_empty() => argument_value(point, self.actual_argument(*position)?),
                 Aspect::Value | Aspect::Extent(_) | Aspect::LowerBound(_) if !entry.components.is_empty() => {
                     self.component_term(point, *position, entry)
                 }
+                Aspect::Value => argument_value(point, self.actual_argument(*position)?),
                 Aspect::Extent(dimension) => point.shape(self.actual_argument(*position)?)?.get(dimension).cloned(),
                 Aspect::LowerBound(dimension) => {
                     Some(point.whole_array_dimensions(self.actual_argument(*position)?)?.get(dimension)?.lower.clone())
                 }
-                Aspect::Value => None,
             },
         }
     }
 
     fn presence_term(&self, point: &mut Point<'_, '_>, position: usize) -> Option<Term> {
         let Some(actual) = self.actual_argument(position) else { return Some(constant(0)) };
-        if let ExpressionKind::Reference(reference) = &actual.kind
-            && let Some(symbol) = point.symbol(reference)
+        let ExpressionKind::Reference(reference) = &actual.kind else { return Some(constant(1)) };
+        if let Some(symbol) = point.symbol(reference)
             && reference.as_name().is_some()
+            && point.unit.code.resolved.symbol(symbol).is_optional
         {
-            let variable = point.unit.code.resolved.symbol(symbol);
-            if variable.is_optional {
-                let key = ArrayKey { symbol, components: Vec::new() };
-                return Some(variable_term(point.unit.entry_variable(&key, Aspect::Present)));
-            }
+            return Some(variable_term(point.unit.entry_variable(&ArrayKey::new(symbol, &[]), Aspect::Present)));
         }
         // An actual argument that is not allocated or associated counts as absent.
-        if let ExpressionKind::Reference(reference) = &actual.kind
-            && reference.parts.last().is_some_and(|part| part.lists.is_empty())
+        if reference.parts.last().is_some_and(|part| part.lists.is_empty())
             && (point.unit.code.is_allocatable(point.statement, reference)
                 || point.unit.code.has_pointer_component(point.statement, reference)
                 || point.unit.code.resolved.symbol(point.symbol(reference)?).is_pointer)
@@ -171,14 +146,7 @@ impl<'c> CallSubstitution<'c> {
         for component in &entry.components {
             key.components.push(point.unit.code.tree.names.get(component)?);
         }
-        match entry.aspect {
-            Aspect::Value => point.unit.value(point.state, &key),
-            Aspect::Extent(dimension) => point.unit.known_dimensions(point.state, &key)?.get(dimension)?.extent.clone(),
-            Aspect::LowerBound(dimension) => {
-                Some(point.unit.known_dimensions(point.state, &key)?.get(dimension)?.lower.clone())
-            }
-            Aspect::Present | Aspect::Storage => None,
-        }
+        point.unit.aspect_value(point.state, &key, entry.aspect)
     }
 }
 
@@ -188,10 +156,7 @@ fn argument_value(point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term
         return Some(point.integer(actual));
     }
     let is_logical = match &actual.kind {
-        ExpressionKind::Reference(reference) => {
-            let type_ = point.unit.code.resolved.type_of(point.unit.code.tree, point.statement, reference);
-            type_.is_some_and(|type_| type_.base == BaseType::Logical)
-        }
+        ExpressionKind::Reference(reference) => point.is_logical(reference),
         ExpressionKind::Literal(_) | ExpressionKind::Binary(_) | ExpressionKind::Unary(..) => true,
         ExpressionKind::Complex(_)
         | ExpressionKind::Substring(..)
@@ -219,12 +184,8 @@ pub fn callee_obligations(point: &mut Point<'_, '_>, call: &ProcedureCall<'_>, r
     for assumption in callee.assumptions.iter().filter(|assumption| assumption.is_exact || assumption.depends_on_data) {
         let is_counter =
             |variable: SymbolicVariable| callee.variables[variable.0 as usize].origin == VariableOrigin::Counter;
-        let (loops, branches): (Vec<_>, Vec<_>) = assumption
-            .guard
-            .conjuncts()
-            .iter()
-            .cloned()
-            .partition(|part| part.any_variable(&mut |variable| is_counter(variable)));
+        let is_loop_range = |part: &Condition| part.any_variable(&mut |variable| is_counter(variable));
+        let (loops, branches): (Vec<_>, Vec<_>) = assumption.guard.conjuncts().iter().cloned().partition(is_loop_range);
         let Some(branches) = binding.translate_condition(point, &Condition::all(branches)) else { continue };
         let Some(loops) = binding.translate_condition(point, &Condition::all(loops)) else { continue };
         let Some(condition) = binding.translate_condition(point, &assumption.condition) else { continue };
@@ -234,11 +195,8 @@ pub fn callee_obligations(point: &mut Point<'_, '_>, call: &ProcedureCall<'_>, r
         let guard = Condition::implies(&branches, Condition::all(loops));
         let condition = Condition::implies(&Condition::all(equalities.into_iter().chain([branches])), condition);
         // Other data may avoid the statement, so the call is never certain to fail.
-        let avoided = assumption.depends_on_data.then(|| {
-            let origin = VariableOrigin::Data(ThinVec::new());
-            let info = VariableInfo { text: "the data".into(), region: point.region(), origin, definition: None };
-            Condition::Logical(point.unit.store.variables.add(info), true)
-        });
+        let origin = VariableOrigin::Data(ThinVec::new());
+        let avoided = assumption.depends_on_data.then(|| Condition::Logical(point.fresh("the data", origin), true));
         let condition = Condition::any(avoided.into_iter().chain([condition]));
         let span = call.site.span;
         let file = (assumption.file != *caller_path).then(|| assumption.file.clone());
@@ -254,10 +212,7 @@ pub fn callee_obligations(point: &mut Point<'_, '_>, call: &ProcedureCall<'_>, r
 pub fn record_provisos(point: &mut Point<'_, '_>) {
     let calls = point.unit.code.calls(point.statement);
     for call in calls.all.iter().chain(&calls.operations) {
-        let Some(callee) = call.callee() else { continue };
-        if callee.provisos.is_empty() {
-            continue;
-        }
+        let Some(callee) = call.callee().filter(|callee| !callee.provisos.is_empty()) else { continue };
         let mut binding = CallSubstitution::new(callee, call.site);
         let mut proviso_results = Vec::new();
         for proviso in &callee.provisos {
@@ -288,10 +243,7 @@ fn element_sizes_differ(point: &Point<'_, '_>, dummy: Option<SymbolType>, actual
     let ExpressionKind::Reference(reference) = &actual.kind else {
         return dummy.is_some_and(|dummy| dummy.is_character());
     };
-    let Some(actual) = point.unit.code.resolved.type_of(point.unit.code.tree, point.statement, reference) else {
-        return false;
-    };
-    let Some(dummy) = dummy else { return false };
+    let (Some(actual), Some(dummy)) = (point.type_of(reference), dummy) else { return false };
     if dummy.is_character() || actual.is_character() {
         return dummy.is_character() != actual.is_character() || dummy.length != actual.length;
     }
@@ -329,10 +281,8 @@ pub fn passed_footprint(
 ) -> Option<Vec<LastAccess>> {
     let Some(callee) = call.callee() else { return Some(Vec::new()) };
     let dummy_position = (*callee.dummy_positions(call.site).get(position)?)?;
-    let dummy = callee
-        .dummies
-        .get(dummy_position)
-        .filter(|dummy| dummy.has_explicit_shape || is_string && dummy.string_length().is_some())?;
+    let is_sequence = |dummy: &&DummySummary| dummy.has_explicit_shape || is_string && dummy.string_length().is_some();
+    let dummy = callee.dummies.get(dummy_position).filter(is_sequence)?;
     let mut binding = CallSubstitution::new(callee, call.site);
     Some(binding.translate_accesses(point, &dummy.footprint))
 }
@@ -356,19 +306,13 @@ pub fn explicit_arguments<'a>(point: &mut Point<'_, '_>, call: &ProcedureCall<'a
         let mut binding = CallSubstitution::new(callee, call.site);
         let extents: Option<Vec<Term>> =
             distances.iter().map(|distance| binding.translate_term(point, distance)).collect();
-        let accessed =
-            binding.translate_accesses(point, &dummy.footprint).into_iter().map(|access| access.position).collect();
+        let accesses = binding.translate_accesses(point, &dummy.footprint);
+        let accessed_positions = accesses.into_iter().map(|access| access.position).collect();
         let lower_bounds: Option<Vec<Term>> =
             dimensions.iter().map(|dimension| binding.translate_term(point, &dimension.lower)).collect();
         let (Some(extents), Some(lower_bounds)) = (extents, lower_bounds) else { continue };
-        arguments.push(ExplicitArgument {
-            dummy: dummy.name.clone(),
-            actual,
-            is_changed: dummy.is_changed,
-            extents,
-            lower_bounds,
-            accessed_positions: accessed,
-        });
+        let (dummy, is_changed) = (dummy.name.clone(), dummy.is_changed);
+        arguments.push(ExplicitArgument { dummy, actual, is_changed, extents, lower_bounds, accessed_positions });
     }
     arguments
 }

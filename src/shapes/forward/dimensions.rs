@@ -10,12 +10,11 @@ use camfort_syntax::{ArraySpec, DimensionSpec, Expression, Reference, StatementI
 
 use super::entry::sum_term;
 use super::obligation::NamedArray;
-use super::point::Point;
 use super::state::{DimensionBounds, Dimensions, SymbolicState, explicit_dimension, from_extent};
 use super::store::Aspect;
 use super::unit::SymbolicUnit;
 
-impl<'t> SymbolicUnit<'t> {
+impl SymbolicUnit<'_> {
     /// Returns the dimensions of an array or component, if they have been evaluated or changed already.
     pub fn known_dimensions(&mut self, state: &SymbolicState, key: &ArrayKey) -> Option<Dimensions> {
         match self.changed_shape(state, key) {
@@ -81,12 +80,9 @@ impl<'t> SymbolicUnit<'t> {
         if !key.components.is_empty() || rank == 0 {
             return None;
         }
-        let is_deferred = array.is_allocatable || array.is_pointer;
         match self.code.declared_arrays.spec(key.symbol) {
+            _ if array.is_allocatable || array.is_pointer => self.deferred_dimensions(key, rank),
             Some((statement, spec)) if spec.dimensions.len() == rank => {
-                if is_deferred {
-                    return self.deferred_dimensions(key, rank);
-                }
                 let owner = self.code.resolved.scope_kind(array.scope);
                 let is_local = matches!(owner, ScopeKind::Unit(unit) if unit == self.code.flow.unit);
                 if !is_local && constant_dimensions.is_none() {
@@ -94,7 +90,6 @@ impl<'t> SymbolicUnit<'t> {
                 }
                 self.declared_dimensions(&SymbolicState::default(), statement, spec, key)
             }
-            _ if is_deferred => self.deferred_dimensions(key, rank),
             _ if shape.bounds.len() == rank => constant_dimensions,
             _ => None,
         }
@@ -111,25 +106,21 @@ impl<'t> SymbolicUnit<'t> {
         let mut dimensions = Vec::with_capacity(spec.dimensions.len());
         for (index, dimension) in spec.dimensions.iter().enumerate() {
             let mut bound = |expression: &Expression| {
-                let mut point = self.point_on_entry(state, statement);
-                if point.is_integer(expression) { Some(point.integer(expression)) } else { None }
+                let mut point = self.point_at(state, statement, &[], &Condition::True);
+                point.is_integer(expression).then(|| point.integer(expression))
             };
+            let (DimensionSpec::Explicit(lower, _) | DimensionSpec::Star(lower) | DimensionSpec::Colon(lower)) =
+                dimension;
+            let lower = lower.as_ref().map_or(Some(constant(1)), &mut bound)?;
             dimensions.push(match dimension {
-                DimensionSpec::Explicit(lower, upper) => {
-                    let lower = lower.as_ref().map_or(Some(constant(1)), &mut bound)?;
-                    let upper = bound(upper)?;
+                DimensionSpec::Explicit(_, upper) => {
+                    let bounds = explicit_dimension(lower, bound(upper)?)?;
                     let is_open = self.code.resolved.symbol(key.symbol).is_placeholder_bound(index);
-                    let bounds = explicit_dimension(lower, upper)?;
                     if is_open { DimensionBounds { upper: None, ..bounds } } else { bounds }
                 }
-                DimensionSpec::Star(lower) => {
-                    let lower = lower.as_ref().map_or(Some(constant(1)), &mut bound)?;
-                    DimensionBounds { lower, upper: None, extent: None }
-                }
-                DimensionSpec::Colon(lower) => {
-                    let lower = lower.as_ref().map_or(Some(constant(1)), &mut bound)?;
-                    let extent = variable_term(self.entry_variable(key, Aspect::Extent(index)));
-                    from_extent(lower, extent)?
+                DimensionSpec::Star(_) => DimensionBounds { lower, upper: None, extent: None },
+                DimensionSpec::Colon(_) => {
+                    from_extent(lower, variable_term(self.entry_variable(key, Aspect::Extent(index))))?
                 }
             });
         }
@@ -186,18 +177,6 @@ impl<'t> SymbolicUnit<'t> {
         bounds.chunks(2).map(|pair| explicit_dimension(pair[0].clone()?, pair[1].clone()?)).collect()
     }
 
-    /// Creates a program point at the entry of the unit, for evaluating the expressions in declarations.
-    fn point_on_entry<'p>(&'p mut self, state: &'p SymbolicState, statement: StatementId) -> Point<'p, 't> {
-        Point {
-            unit: self,
-            state,
-            statement,
-            enclosing_loops: Vec::new(),
-            path_condition: Condition::True,
-            bound_names: Vec::new(),
-        }
-    }
-
     /// Returns the dummy arrays of rank 2 or more whose declarations specify their shape.
     pub fn shaped_dummies(&mut self) -> Rc<[NamedArray]> {
         if let Some(cached_arrays) = &self.shaped_dummies {
@@ -207,19 +186,9 @@ impl<'t> SymbolicUnit<'t> {
         for symbol in self.code.dummies.clone().into_iter().flatten() {
             let dummy = self.code.resolved.symbol(symbol);
             let is_shaped = dummy.shape.as_ref().is_some_and(|shape| shape.rank >= 2 && shape.is_explicit);
-            if !is_shaped {
-                continue;
-            }
-            let name = self.code.tree.names.text(dummy.name).to_owned();
-            if let Some(dimensions) = self.entry_dimensions(&ArrayKey { symbol, components: Vec::new() }) {
-                let extents = dimensions.iter().map(|dimension| dimension.extent.clone()).collect();
-                arrays.push(NamedArray {
-                    name,
-                    extents,
-                    is_contract: false,
-                    has_named_bounds: false,
-                    has_zero_capacity: false,
-                });
+            if is_shaped && let Some(dimensions) = self.entry_dimensions(&ArrayKey::new(symbol, &[])) {
+                let name = self.code.tree.names.text(dummy.name).to_owned();
+                arrays.push(NamedArray::new(name, &dimensions));
             }
         }
         Rc::clone(self.shaped_dummies.insert(arrays.into()))

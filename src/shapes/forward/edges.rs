@@ -8,7 +8,7 @@ use camfort_syntax::{CaseRange, Expression, StatementKind};
 use thin_vec::ThinVec;
 
 use super::point::Point;
-use super::store::{VariableInfo, VariableOrigin};
+use super::store::VariableOrigin;
 use super::unit::SymbolicUnit;
 
 impl SymbolicUnit<'_> {
@@ -23,12 +23,8 @@ impl SymbolicUnit<'_> {
         let conditions = flow.branch(tree, position, targets).filter(|_| !is_loop).and_then(|choice| match choice {
             BranchChoice::Test { condition, outcomes } => {
                 let condition = point.condition(condition);
-                Some(
-                    outcomes
-                        .into_iter()
-                        .map(|is_true| if is_true { condition.clone() } else { condition.not() })
-                        .collect(),
-                )
+                let edge_condition = |is_true| if is_true { condition.clone() } else { condition.not() };
+                Some(outcomes.into_iter().map(edge_condition).collect())
             }
             BranchChoice::Case { selector, cases } => select_case(point, targets, selector, &cases),
             BranchChoice::Comparison { value, outcomes } => comparison_conditions(point, value, &outcomes),
@@ -39,10 +35,7 @@ impl SymbolicUnit<'_> {
 
 /// Returns a new Boolean variable as the condition of a branch that is not modelled.
 fn unknown_condition(point: &mut Point<'_, '_>) -> Condition {
-    let region = point.region();
-    let origin = VariableOrigin::Opaque(ThinVec::new());
-    let info = VariableInfo { text: "a branch".into(), region, origin, definition: None };
-    Condition::Logical(point.unit.store.variables.add(info), true)
+    Condition::Logical(point.fresh("a branch", VariableOrigin::Opaque(ThinVec::new())), true)
 }
 
 fn select_case(
@@ -55,7 +48,6 @@ fn select_case(
     let value = is_integer.then(|| point.integer(selector));
     let reads = point.variables_read(selector);
     let mut case_edges: Vec<(BlockId, Condition)> = Vec::new();
-    let mut case_conditions = Vec::new();
     for &(block, ranges) in cases {
         let condition = match &value {
             Some(value) => {
@@ -63,28 +55,18 @@ fn select_case(
                 Condition::any(in_range?)
             }
             None => {
-                let region = point.region();
                 let reads = reads.iter().copied().collect();
                 let origin =
                     if point.is_data(selector) { VariableOrigin::Data(reads) } else { VariableOrigin::Opaque(reads) };
-                let info = VariableInfo { text: "a case".into(), region, origin, definition: None };
-                Condition::Logical(point.unit.store.variables.add(info), true)
+                Condition::Logical(point.fresh("a case", origin), true)
             }
         };
-        case_conditions.push(condition.clone());
         case_edges.push((block, condition));
     }
-    let default_condition = Condition::all(case_conditions.iter().map(Condition::not));
-    Some(
-        targets
-            .iter()
-            .map(|target| match case_edges.iter().find(|(block, _)| block == target) {
-                Some((_, condition)) => condition.clone(),
-                // CASE DEFAULT (an invalid program may have several), or the code after the construct.
-                None => default_condition.clone(),
-            })
-            .collect(),
-    )
+    // The default applies to CASE DEFAULT (an invalid program may have several) and to the code after the construct.
+    let default = Condition::all(case_edges.iter().map(|(_, condition)| condition.not()));
+    let case_edge = |target: &BlockId| case_edges.iter().find(|(block, _)| block == target);
+    Some(targets.iter().map(|target| case_edge(target).map_or(&default, |(_, condition)| condition).clone()).collect())
 }
 
 fn in_range(point: &mut Point<'_, '_>, value: &camfort_math::symbolic::Term, range: &CaseRange) -> Option<Condition> {
@@ -116,8 +98,5 @@ fn comparison_conditions(
         Ordering::Equal => Condition::equal(&value, &constant(bound)),
         Ordering::Greater => Condition::less(&constant(bound), &value),
     };
-    outcomes
-        .iter()
-        .map(|alternatives| alternatives.iter().map(compare).collect::<Option<Vec<_>>>().map(Condition::any))
-        .collect()
+    outcomes.iter().map(|tests| tests.iter().map(compare).collect::<Option<Vec<_>>>().map(Condition::any)).collect()
 }

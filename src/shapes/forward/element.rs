@@ -26,13 +26,13 @@ impl Point<'_, '_> {
     /// Returns the value of an element of an integer array, unless the array may change under another name.
     pub(super) fn element(&mut self, reference: &Reference) -> Option<Term> {
         let (array, subscripts) = self.array_and_subscripts(reference)?;
-        let type_ = self.unit.code.resolved.type_of(self.unit.code.tree, self.statement, reference)?;
+        let type_ = self.type_of(reference)?;
         if !type_.is_integer() || !self.unit.code.is_unaliased(array.symbol) {
             return None;
         }
         let subscripts: Vec<Term> = subscripts.into_iter().map(|subscript| self.integer(subscript)).collect();
-        let values = self.unit.changed_value(self.state, &array);
-        let element = ArrayElement { array, version: values, subscripts };
+        let version = self.unit.changed_value(self.state, &array);
+        let element = ArrayElement { array, version, subscripts };
         if let Some(cached_term) = self.unit.entry_values.elements.get(&element) {
             return Some(cached_term.clone());
         }

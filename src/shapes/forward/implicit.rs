@@ -20,28 +20,22 @@ impl SymbolicUnit<'_> {
         applied: &mut BTreeSet<ImplicitEffect>,
     ) {
         let code = self.code;
-        for effect in code
-            .flow
-            .effects
-            .implicit_in(execution.position..=execution.position)
-            .filter(|&effect| applied.insert(effect))
-        {
+        let effects = code.flow.effects.implicit_in(execution.position..=execution.position);
+        for effect in effects.filter(|&effect| applied.insert(effect)) {
             let may_change = |name: &str| code.callees.may_change_implicitly(name);
             let mut changed: Vec<SymbolId> = match effect.variable() {
                 Some(symbol) => vec![symbol],
                 None => {
                     let shared = code.shared_variables().iter();
-                    shared
-                        .filter(|variable| variable.name.as_deref().is_none_or(may_change))
-                        .map(|variable| variable.symbol)
-                        .collect()
+                    let changed = shared.filter(|variable| variable.name.as_deref().is_none_or(may_change));
+                    changed.map(|variable| variable.symbol).collect()
                 }
             };
             let (counters, renewal) = (self.counters_at(execution), self.history.renewal(execution.enclosing_loops));
             changed.retain(|&symbol| !self.is_constant(symbol, &counters));
             let before = state.clone();
             for symbol in changed {
-                let key = ArrayKey { symbol, components: Vec::new() };
+                let key = ArrayKey::new(symbol, &[]);
                 for name in code.associated_with(&key).iter().chain([&key]) {
                     self.history.renew_value(state, name, renewal);
                 }

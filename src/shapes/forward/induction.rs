@@ -60,12 +60,10 @@ impl SymbolicUnit<'_> {
         for (key, increment) in increments.into_iter().filter(|(_, increment)| increment.abs() == 1) {
             let value = self.value(body_state, &key)?;
             let Some((atom @ &Atom::SymbolicVariable(variable), 1)) = value.single_term() else { continue };
-            if margin.coefficient(atom) != -increment
-                || test.any_variable(&mut |test_variable| {
-                    test_variable != variable
-                        && is_within(&self.store.regions, self.store.variables.info(test_variable).region, region)
-                })
-            {
+            let mut varies = |other| {
+                other != variable && is_within(&self.store.regions, self.store.variables.info(other).region, region)
+            };
+            if margin.coefficient(atom) != -increment || test.any_variable(&mut varies) {
                 continue;
             }
             let (first, last) = (self.value(before, &key)?, value.clone().checked_add_multiple(margin, increment)?);

@@ -1,12 +1,12 @@
 //! The results of inquiry functions: the extents and bounds of arrays.
 
-use camfort_math::symbolic::{Condition, Term, collect_variables, constant, product, sum};
+use camfort_math::symbolic::{Condition, Term, constant, sum};
 use camfort_syntax::ArgumentList;
 use camfort_syntax::intrinsics::Intrinsic;
 
 use super::point::Point;
-use super::state::DimensionBounds;
-use super::store::VariableOrigin;
+use super::state::{DimensionBounds, extent_product};
+use super::store::{VariableOrigin, term_variables};
 
 impl Point<'_, '_> {
     /// Evaluates SIZE, LBOUND or UBOUND with a scalar result.
@@ -19,30 +19,16 @@ impl Point<'_, '_> {
             Some(dimension) => Some(usize::try_from(self.context().integer_constant(dimension)?).ok()?.checked_sub(1)?),
         };
         let array_dimensions = self.whole_array_dimensions(array);
-        match (function.name, dimension) {
-            ("size", None) => {
-                let extents = self.shape(array)?;
-                extents.iter().try_fold(constant(1), |product_so_far, extent| product(&product_so_far, extent))
+        let Some(dimension) = dimension else { return extent_product(&self.shape(array)?) };
+        match (function.name, array_dimensions) {
+            // The shape of an assumed-size array is not known, but that of its leading dimensions is.
+            ("size", Some(dimensions)) => dimensions.get(dimension)?.extent.clone(),
+            (name, Some(dimensions)) => {
+                let text = format!("{name}({},{})", self.text(array.span), dimension + 1);
+                self.inquired_bound(dimensions.get(dimension)?, name == "lbound", text)
             }
-            ("size", Some(dimension)) => match array_dimensions {
-                // The shape of an assumed-size array is not known, but that of its leading dimensions is.
-                Some(dimensions) => dimensions.get(dimension)?.extent.clone(),
-                None => self.shape(array)?.get(dimension).cloned(),
-            },
-            (name, Some(dimension)) => {
-                let is_lower = name == "lbound";
-                match array_dimensions {
-                    Some(dimensions) => {
-                        let text = format!("{name}({},{})", self.text(array.span), dimension + 1);
-                        self.inquired_bound(dimensions.get(dimension)?, is_lower, text)
-                    }
-                    None => self
-                        .shape(array)?
-                        .get(dimension)
-                        .map(|extent| if is_lower { constant(1) } else { extent.clone() }),
-                }
-            }
-            (_, None) => None,
+            ("lbound", None) => self.shape(array)?.get(dimension).map(|_| constant(1)),
+            (_, None) => self.shape(array)?.get(dimension).cloned(),
         }
     }
 
@@ -57,9 +43,7 @@ impl Point<'_, '_> {
             return Some(bound);
         }
         let empty_bound = constant(i64::from(is_lower));
-        let mut variables = Vec::new();
-        collect_variables(&bound, &mut variables);
-        let region = self.innermost_varying_region(&variables);
+        let region = self.innermost_varying_region(&term_variables(&bound));
         Some(self.unit.store.inquired_bound((region, bound.clone(), empty_bound.clone()), |store| {
             let term = store.variables.fresh_term(text, region, VariableOrigin::Joined);
             let one = constant(1);

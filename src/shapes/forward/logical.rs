@@ -2,32 +2,21 @@
 
 use camfort_math::symbolic::{Atom, Condition, Term, constant, variable_term};
 use camfort_semantics::flow::canonical_symbol;
-use camfort_semantics::names::BaseType;
 use camfort_semantics::values::{ArrayKey, logical_condition};
 use camfort_syntax::{Expression, ExpressionKind, Reference};
 
 use super::point::Point;
-use super::store::{Aspect, VariableInfo, VariableOrigin};
+use super::store::{Aspect, VariableOrigin};
 
 impl Point<'_, '_> {
     /// Translates a logical expression into a condition.
     pub fn condition(&mut self, expression: &Expression) -> Condition {
-        match logical_condition(self, expression) {
-            Some(condition) => condition,
-            None => {
-                let reads = self.variables_read(expression);
-                let text = self.text(expression.span);
-                let region = self.region();
-                let reads = reads.into();
-                let origin = if self.is_data_test(expression) {
-                    VariableOrigin::Data(reads)
-                } else {
-                    VariableOrigin::Opaque(reads)
-                };
-                let info = VariableInfo { text: text.into(), region, origin, definition: None };
-                Condition::Logical(self.unit.store.variables.add(info), true)
-            }
-        }
+        logical_condition(self, expression).unwrap_or_else(|| {
+            let reads = self.variables_read(expression).into();
+            let origin =
+                if self.is_data_test(expression) { VariableOrigin::Data(reads) } else { VariableOrigin::Opaque(reads) };
+            Condition::Logical(self.fresh(self.text(expression.span), origin), true)
+        })
     }
 
     /// Evaluates a logical expression as an integer term that is 0 for false.
@@ -40,10 +29,7 @@ impl Point<'_, '_> {
             | Condition::Logical(_, false)
             | Condition::All(_)
             | Condition::Any(_)) => {
-                let text = self.text(expression.span);
-                let region = self.region();
-                let info = VariableInfo { text: text.into(), region, origin: VariableOrigin::Joined, definition: None };
-                let variable = self.unit.store.variables.add(info);
+                let variable = self.fresh(self.text(expression.span), VariableOrigin::Joined);
                 let equivalence = Condition::any([
                     Condition::all([Condition::Logical(variable, true), condition.clone()]),
                     Condition::all([Condition::Logical(variable, false), condition.not()]),
@@ -58,25 +44,15 @@ impl Point<'_, '_> {
     pub(super) fn logical_value(&mut self, reference: &Reference) -> Option<Condition> {
         if let Some((function, list)) = self.context().intrinsic(reference) {
             let names = &self.unit.code.tree.names;
-            if function.name == "present"
-                && let Some(ExpressionKind::Reference(argument)) =
-                    function.argument("a", list, names).map(|argument| &argument.kind)
-            {
-                let name = argument.as_name()?;
-                let symbol = self.unit.code.resolved.symbol_at(self.statement, name.name)?;
-                let key =
-                    ArrayKey { symbol: canonical_symbol(self.unit.code.resolved, symbol), components: Vec::new() };
-                return Some(Condition::Logical(self.unit.entry_variable(&key, Aspect::Present), true));
+            if function.name != "present" {
+                return None;
             }
-            return None;
+            let ExpressionKind::Reference(argument) = &function.argument("a", list, names)?.kind else { return None };
+            let symbol = self.unit.code.resolved.symbol_at(self.statement, argument.as_name()?.name)?;
+            let key = ArrayKey::new(canonical_symbol(self.unit.code.resolved, symbol), &[]);
+            return Some(Condition::Logical(self.unit.entry_variable(&key, Aspect::Present), true));
         }
-        let is_logical = self
-            .unit
-            .code
-            .resolved
-            .type_of(self.unit.code.tree, self.statement, reference)
-            .is_some_and(|type_| type_.base == BaseType::Logical);
-        if !is_logical {
+        if !self.is_logical(reference) {
             return None;
         }
         let value = match self.unit.named_constant(self.statement, reference) {

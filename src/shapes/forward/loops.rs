@@ -10,7 +10,7 @@ use super::point::Point;
 use super::region::{LoopRegion, LoopRegionId};
 use super::state::SymbolicState;
 use super::step::Execution;
-use super::store::{VariableInfo, VariableOrigin};
+use super::store::VariableOrigin;
 use super::unit::SymbolicUnit;
 
 /// The two paths from the header of a counted loop: into the body, and past the loop.
@@ -51,18 +51,14 @@ impl SymbolicUnit<'_> {
         };
         let mut exit_condition = path_condition.clone();
         if self.store.regions[region].exits.is_left_early() {
-            let (text, origin) = ("the loop ends".into(), VariableOrigin::Opaque(ThinVec::new()));
-            let info =
-                VariableInfo { text, region: outer.last().copied().unwrap_or_default(), origin, definition: None };
-            let variable = self.store.variables.add(info);
+            let parent = outer.last().copied().unwrap_or_default();
+            let variable = self.store.variables.fresh("the loop ends", parent, VariableOrigin::Opaque(ThinVec::new()));
             self.store.variables.add_dependence(variable, &range);
             self.store.regions[region].ends_normally = Some(variable);
             exit_condition = Condition::all([exit_condition, Condition::Logical(variable, true)]);
         }
-        Some(LoopEntry {
-            inside: (Condition::all([path_condition.clone(), range]), body_state),
-            after: (exit_condition, after),
-        })
+        let inside = (Condition::all([path_condition.clone(), range]), body_state);
+        Some(LoopEntry { inside, after: (exit_condition, after) })
     }
 
     pub(super) fn is_counted(&self, region: LoopRegionId) -> bool {
@@ -93,11 +89,15 @@ impl SymbolicUnit<'_> {
         region: LoopRegionId,
         enclosing_loops: &[LoopRegionId],
     ) {
-        let path_condition = Condition::True;
         let positions = repeated_positions(self.code.flow, &self.store.regions[region]).into_iter();
-        let executions: Vec<Execution<'_>> = positions
-            .map(|position| Execution { position, enclosing_loops, path_condition: &path_condition })
-            .collect();
+        let (statements, path_condition) = (&self.code.flow.statements, &Condition::True);
+        let execution = |position: FlowPosition| Execution {
+            position,
+            statement: statements[position],
+            enclosing_loops,
+            path_condition,
+        };
+        let executions: Vec<Execution<'_>> = positions.map(execution).collect();
         self.havoc_at(before, state, &executions);
         self.havoc_assigned(before, state, &executions);
     }
@@ -138,17 +138,17 @@ fn add_do_counter(
         None => point.text(code.tree.statements[point.statement].span),
     };
     let (range, value) = point.unit.store.add_counter(region, name, lower.clone(), upper.clone(), step);
-    if !code.resolved.type_of(code.tree, point.statement, variable).is_some_and(|type_| type_.is_integer()) {
+    if !point.type_of(variable).is_some_and(|type_| type_.is_integer()) {
         return Condition::True;
     }
     if let Some(key) = point.scalar_key(variable) {
         point.unit.history.set_scalar(body_state, &key, value);
-        let left_with = match step {
+        let final_value = match step {
             Some(1) => upper.checked_add_constant(1).and_then(|next| maximum(vec![next, lower])),
             Some(-1) => upper.checked_add_constant(-1).and_then(|next| minimum(vec![next, lower])),
             _ => None,
         };
-        if let Some(value) = left_with {
+        if let Some(value) = final_value {
             point.unit.history.set_scalar(after, &key, value);
         }
     }

@@ -63,10 +63,7 @@ pub use call::{
     CallSubstitution, ExplicitArgument, callee_obligations, explicit_arguments, passed_footprint, record_provisos,
     result_shape,
 };
-pub use check::{
-    CheckedStatement, Equality, Gap, ObligationChecker, Verdict, VerdictCounts, all_unproved_have_rule,
-    check_statement, dump,
-};
+pub use check::{CheckedStatement, Equality, Gap, ObligationChecker, Verdict, VerdictCounts, check_statement, dump};
 pub use code::{ProcedureCall, UnitCode, UnitParts};
 pub use entry::{FactContradiction, ProgramFacts};
 pub use footprint::{DummyAccess, Footprint, LastAccess, is_at_least};
@@ -78,12 +75,14 @@ pub use obligation::{
 pub use point::Point;
 pub use region::{Counter, Iteration, LoopRegion, LoopRegionId, LoopRegions, NotAnalysed, regions};
 pub use reshape::allocated_bounds;
-pub use state::{DimensionBounds, Dimensions, SymbolicState, explicit_dimension, extent_between, from_extent};
+pub use state::{
+    DimensionBounds, Dimensions, SymbolicState, explicit_dimension, extent_between, extent_product, from_extent,
+};
 pub use store::{
     Aspect, EntryValue, EntryVariable, Instance, ValueStore, VariableInfo, VariableOrigin, VariableTable,
-    boolean_variables, unclamped,
+    boolean_variables, condition_variables, term_variables, unclamped,
 };
 pub use summarise::{AssumptionOptions, summarise};
-pub use summary::{Assumption, Callees, DummySummary, ProcedureSummary, SharedChanges, SummaryParts};
+pub use summary::{Assumption, Callees, DummySummary, ProcedureSummary, ReturnCondition, SharedChanges};
 pub use unit::SymbolicUnit;
 pub use walk::PointVisitor;

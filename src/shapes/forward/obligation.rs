@@ -3,10 +3,12 @@
 use camfort_diagnostics::Rule;
 use camfort_math::symbolic::{Condition, Term};
 use camfort_source::Span;
+use camfort_syntax::Expression;
 
 use super::footprint::DummyAccess;
 use super::point::Point;
 use super::region::LoopRegionId;
+use super::state::DimensionBounds;
 use crate::reasons::Mitigation;
 
 /// A condition that must hold whenever a statement is executed.
@@ -116,8 +118,8 @@ impl Amount {
     }
 
     #[must_use]
-    pub fn with_quoted_code(self, owner: impl Into<String>) -> Self {
-        Amount { quoted_code: Some(owner.into()), ..self }
+    pub fn with_quoted_code(self, code: impl Into<String>) -> Self {
+        Amount { quoted_code: Some(code.into()), ..self }
     }
 
     /// Formats the clause with `number` as the text of the number.
@@ -162,6 +164,13 @@ pub struct NamedArray {
     pub has_zero_capacity: bool,
 }
 
+impl NamedArray {
+    pub fn new(name: String, dimensions: &[DimensionBounds]) -> Self {
+        let extents = dimensions.iter().map(|dimension| dimension.extent.clone()).collect();
+        NamedArray { name, extents, is_contract: false, has_named_bounds: false, has_zero_capacity: false }
+    }
+}
+
 /// The obligations of a statement, and related information.
 #[derive(Clone, Debug, Default)]
 pub struct StatementObligations {
@@ -199,8 +208,8 @@ pub trait ObligationSource {
     fn obligations(&self, point: &mut Point<'_, '_>) -> StatementObligations;
 
     /// Returns the extents of an expression, if they are known. The list is empty for a scalar.
-    fn shape(&self, point: &mut Point<'_, '_>, expression: &camfort_syntax::Expression) -> Option<Vec<Term>>;
+    fn shape(&self, point: &mut Point<'_, '_>, expression: &Expression) -> Option<Vec<Term>>;
 
     /// Returns the number of elements that an actual argument passes by sequence association, if that is known.
-    fn passed_element_count(&self, point: &mut Point<'_, '_>, actual: &camfort_syntax::Expression) -> Option<Term>;
+    fn passed_element_count(&self, point: &mut Point<'_, '_>, actual: &Expression) -> Option<Term>;
 }

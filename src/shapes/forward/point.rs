@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use camfort_math::symbolic::{Condition, SymbolicVariable, Term, collect_variables, constant};
+use camfort_math::symbolic::{Condition, SymbolicVariable, Term, collect_variables, constant, variable_term};
 use camfort_semantics::flow::{associated_element, canonical_symbol, scalar_variable};
-use camfort_semantics::names::{ExpressionContext, PartClass, SymbolId};
+use camfort_semantics::names::{BaseType, ExpressionContext, PartClass, SymbolId, SymbolType};
 use camfort_semantics::values::{ArrayKey, Translator, integer_term, intrinsic_term};
 use camfort_source::{Span, limits};
 use camfort_syntax::intrinsics::{Evaluation, Intrinsic};
@@ -12,7 +12,7 @@ use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{ArgumentList, Expression, ExpressionKind, Name, Reference, StatementId};
 
 use super::region::LoopRegionId;
-use super::state::{DimensionBounds, SymbolicState};
+use super::state::{Dimensions, SymbolicState};
 use super::store::VariableOrigin;
 use super::unit::SymbolicUnit;
 
@@ -56,28 +56,39 @@ impl<'t> Point<'_, 't> {
         self.context().text(span)
     }
 
-    /// Creates a symbolic variable for an unmodelled value that is computed from the variables in `reads`.
-    pub fn opaque(&mut self, text: impl Into<Arc<str>>, reads: Vec<SymbolicVariable>) -> Term {
+    /// Creates a symbolic variable that has a different value in each iteration of the enclosing loops.
+    pub fn fresh(&mut self, text: impl Into<Arc<str>>, origin: VariableOrigin) -> SymbolicVariable {
         let region = self.region();
-        self.unit.store.variables.fresh_term(text, region, VariableOrigin::Opaque(reads.into()))
+        self.unit.store.variables.fresh(text, region, origin)
+    }
+
+    pub fn type_of(&self, reference: &Reference) -> Option<SymbolType> {
+        self.unit.code.resolved.type_of(self.unit.code.tree, self.statement, reference)
+    }
+
+    pub fn is_logical(&self, reference: &Reference) -> bool {
+        self.type_of(reference).is_some_and(|type_| type_.base == BaseType::Logical)
+    }
+
+    /// Returns the value of a reference that is one of the bound names.
+    pub fn bound_value(&self, reference: &Reference) -> Option<&Term> {
+        let name = reference.as_name()?.name;
+        self.bound_names.iter().rfind(|(bound, _)| *bound == name).map(|(_, term)| term)
     }
 
     /// Evaluates an integer expression.
     pub fn integer(&mut self, expression: &Expression) -> Term {
-        match self.context().integer_constant(expression).map(constant).or_else(|| integer_term(self, expression)) {
-            Some(term) => term,
-            None => {
-                let reads = self.variables_read(expression);
-                let text = self.text(expression.span);
-                self.opaque(text, reads)
-            }
-        }
+        let term = self.context().integer_constant(expression).map(constant).or_else(|| integer_term(self, expression));
+        term.unwrap_or_else(|| {
+            let reads = self.variables_read(expression);
+            variable_term(self.fresh(self.text(expression.span), VariableOrigin::Opaque(reads.into())))
+        })
     }
 
     /// Returns the value of a scalar variable, unless it may change under another name.
     fn scalar(&mut self, reference: &Reference) -> Option<Term> {
         let key = self.scalar_key(reference)?;
-        let type_ = self.unit.code.resolved.type_of(self.unit.code.tree, self.statement, reference);
+        let type_ = self.type_of(reference);
         if !type_.is_some_and(|type_| type_.is_integer()) {
             return None;
         }
@@ -88,12 +99,8 @@ impl<'t> Point<'_, 't> {
     pub fn scalar_key(&self, reference: &Reference) -> Option<ArrayKey> {
         let (symbol, components) =
             scalar_variable(self.unit.code.tree, self.unit.code.resolved, self.statement, reference)?;
-        let is_pointer = !components.is_empty()
-            && self
-                .unit
-                .code
-                .component_properties(self.statement, reference)
-                .is_some_and(|properties| properties.pointer);
+        let properties = || self.unit.code.component_properties(self.statement, reference);
+        let is_pointer = !components.is_empty() && properties().is_some_and(|properties| properties.pointer);
         (!is_pointer).then_some(ArrayKey { symbol, components })
     }
 
@@ -110,23 +117,19 @@ impl<'t> Point<'_, 't> {
     /// Evaluates `iand(i, m)` for a constant `m >= 0`. The result lies in 0..m.
     fn iand_with_constant(&mut self, list: &ArgumentList) -> Option<Term> {
         let arguments: Vec<&Expression> = list.items.iter().filter_map(|item| item.expression()).collect();
-        let mask = arguments
-            .iter()
-            .filter_map(|argument| self.context().integer_constant(argument))
-            .find(|mask| *mask >= 0)?;
+        let mut constants = arguments.iter().filter_map(|argument| self.context().integer_constant(argument));
+        let mask = constants.find(|mask| *mask >= 0)?;
         let reads = arguments.iter().flat_map(|argument| self.variables_read(argument)).collect();
-        let term = self.opaque("iand(...)", reads);
+        let variable = self.fresh("iand(...)", VariableOrigin::Opaque(reads));
+        let term = variable_term(variable);
         let range = [Condition::at_most(&constant(0), &term)?, Condition::at_most(&term, &constant(mask))?];
-        self.define(&term, Condition::all(range));
+        self.unit.store.variables.define(variable, Condition::all(range));
         Some(term)
     }
 
-    pub fn whole_array_dimensions(&mut self, expression: &Expression) -> Option<std::rc::Rc<[DimensionBounds]>> {
+    pub fn whole_array_dimensions(&mut self, expression: &Expression) -> Option<Dimensions> {
         let ExpressionKind::Reference(reference) = &expression.kind else { return None };
-        if reference.parts.last().is_some_and(|part| part.lists.is_empty()) {
-            return self.dimensions(reference);
-        }
-        None
+        if reference.parts.last()?.lists.is_empty() { self.dimensions(reference) } else { None }
     }
 
     /// Returns the extents of an expression.
@@ -143,15 +146,6 @@ impl<'t> Point<'_, 't> {
         shape
     }
 
-    /// Records a condition that always holds for `term`, if the term is a single symbolic variable.
-    pub fn define(&mut self, term: &Term, definition: Condition) {
-        let mut variables = Vec::new();
-        collect_variables(term, &mut variables);
-        if let [variable] = variables.as_slice() {
-            self.unit.store.variables.define(*variable, definition);
-        }
-    }
-
     /// Returns the symbolic variables that an expression reads: scalars, and the extents of whole arrays.
     pub fn variables_read(&mut self, expression: &Expression) -> Vec<SymbolicVariable> {
         let mut references = Vec::new();
@@ -162,13 +156,9 @@ impl<'t> Point<'_, 't> {
         });
         let mut variables = Vec::new();
         for reference in references {
-            if let Some(name) = reference.as_name()
-                && let Some((_, term)) = self.bound_names.iter().rev().find(|(bound, _)| *bound == name.name)
-            {
+            if let Some(term) = self.bound_value(reference) {
                 collect_variables(term, &mut variables);
-                continue;
-            }
-            if let Some(term) = self.unit.named_constant(self.statement, reference) {
+            } else if let Some(term) = self.unit.named_constant(self.statement, reference) {
                 collect_variables(&term, &mut variables);
             } else if let Some(key) = self.scalar_key(reference) {
                 if let Some(term) = self.unit.value(self.state, &key) {
@@ -196,7 +186,7 @@ impl<'t> Point<'_, 't> {
 
     /// Returns the dimensions of the array that a reference names, ignoring the final subscripts: those of `a(i)%b` for
     /// `a(i)%b(j)`.
-    pub fn dimensions(&mut self, reference: &Reference) -> Option<std::rc::Rc<[DimensionBounds]>> {
+    pub fn dimensions(&mut self, reference: &Reference) -> Option<Dimensions> {
         let last = *self.classes(reference).last()?;
         let PartClass::Array { rank: 1.. } = last else { return None };
         let symbol = canonical_symbol(self.unit.code.resolved, self.symbol(reference)?);
@@ -227,9 +217,7 @@ impl Translator for Point<'_, '_> {
     }
 
     fn integer_reference(&mut self, expression: &Expression, reference: &Reference) -> Option<Term> {
-        if let Some(name) = reference.as_name()
-            && let Some((_, term)) = self.bound_names.iter().rev().find(|(bound, _)| *bound == name.name)
-        {
+        if let Some(term) = self.bound_value(reference) {
             return Some(term.clone());
         }
         if let Some((function, list)) = self.context().intrinsic(reference) {
@@ -244,13 +232,13 @@ impl Translator for Point<'_, '_> {
     }
 
     fn merge_value(&mut self, _: &Expression, mask: Condition, if_true: Term, if_false: Term) -> Option<Term> {
-        let region = self.region();
-        let term = self.unit.store.variables.fresh_term("merge(...)", region, VariableOrigin::Joined);
+        let variable = self.fresh("merge(...)", VariableOrigin::Joined);
+        let term = variable_term(variable);
         let chosen = Condition::any([
             Condition::all([mask.clone(), Condition::equal(&term, &if_true)?]),
             Condition::all([mask.not(), Condition::equal(&term, &if_false)?]),
         ]);
-        self.define(&term, chosen);
+        self.unit.store.variables.define(variable, chosen);
         Some(term)
     }
 

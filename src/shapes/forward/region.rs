@@ -46,6 +46,12 @@ pub struct LoopRegion {
     pub ends_normally: Option<SymbolicVariable>,
 }
 
+impl LoopRegion {
+    pub fn contains(&self, position: FlowPosition) -> bool {
+        self.first <= position && position <= self.last
+    }
+}
+
 /// A counter of a loop.
 #[derive(Clone, Debug)]
 pub struct Counter {
@@ -168,17 +174,16 @@ pub fn regions(tree: &Tree, flow: &UnitFlow) -> Result<LoopRegions, NotAnalysed>
     let mut regions = LoopRegions::from_vec(vec![unit_region]);
     let mut open = vec![LoopRegionId::new(0)];
     let repetitions: Vec<_> =
-        ranges.iter().map(|&(first, end, do_loop)| LoopRange { first, last: end, is_do: do_loop.is_some() }).collect();
+        ranges.iter().map(|&(first, last, do_loop)| LoopRange { first, last, is_do: do_loop.is_some() }).collect();
     let exits = early_exits(tree, &flow.statements, &flow.control, &repetitions);
-    for ((first, end, do_loop), exits) in ranges.into_iter().zip(exits) {
+    for ((first, last, do_loop), exits) in ranges.into_iter().zip(exits) {
         while open.len() > 1 && open.last().is_some_and(|&outer_region| regions[outer_region].last < first) {
             open.pop();
         }
         if limits::exceeds!(open.len(), MAX_DEPTH) {
             return Err(NotAnalysed::TooManyLoops);
         }
-        let region =
-            LoopRegion { parent: open.last().copied(), first, last: end, do_loop, exits, ..LoopRegion::default() };
+        let region = LoopRegion { parent: open.last().copied(), first, last, do_loop, exits, ..LoopRegion::default() };
         open.push(regions.push(region));
     }
     let blocks = &flow.control.blocks;
@@ -197,14 +202,12 @@ pub fn regions(tree: &Tree, flow: &UnitFlow) -> Result<LoopRegions, NotAnalysed>
 type PositionRange = (FlowPosition, FlowPosition, Option<LoopId>);
 
 fn region_ranges(tree: &Tree, flow: &UnitFlow) -> Result<Vec<PositionRange>, NotAnalysed> {
-    let is_do = |id: LoopId| {
-        let flow_loop = &flow.loops.loops[id];
-        matches!(tree.statements[flow_loop.header].kind, StatementKind::Do { .. })
-    };
-    let do_loops = flow.loops.loops.indices().filter(|&id| is_do(id));
-    let mut loops: Vec<PositionRange> = do_loops
-        .map(|id| (flow.loops.loops[id].first_position, flow.loops.loops[id].last_position, Some(id)))
-        .collect();
+    let mut loops: Vec<PositionRange> = Vec::new();
+    for (id, flow_loop) in flow.loops.loops.iter_enumerated() {
+        if let StatementKind::Do { .. } = tree.statements[flow_loop.header].kind {
+            loops.push((flow_loop.first_position, flow_loop.last_position, Some(id)));
+        }
+    }
     let blocks = &flow.control.blocks;
     let jumps: Vec<_> = edges(flow).map(|(source, target)| (blocks[source], blocks[target].first)).collect();
     let jumps_into = |first, end| {
@@ -256,7 +259,7 @@ fn edges(flow: &UnitFlow) -> impl Iterator<Item = (BlockId, BlockId)> {
 pub(super) fn enclosing_regions(regions: &LoopRegions, position: FlowPosition) -> Vec<LoopRegionId> {
     // Inner regions come later, and the regions around one position are nested.
     let loops = regions.iter_enumerated().skip(1);
-    loops.filter(|(_, region)| region.first <= position && position <= region.last).map(|(id, _)| id).collect()
+    loops.filter(|(_, region)| region.contains(position)).map(|(id, _)| id).collect()
 }
 
 /// Returns whether `region` is `ancestor` or lies inside it.

@@ -9,7 +9,7 @@ use camfort_syntax::{Argument, ArgumentValue, Expression, Identifier, Reference,
 
 use super::point::Point;
 use super::state::{
-    DimensionBounds, Dimensions, SymbolicState, dimensions_of_extents, explicit_dimension, extent_between, from_extent,
+    DimensionBounds, Dimensions, SymbolicState, dimensions_of_extents, explicit_dimension, from_extent,
 };
 use super::step::Execution;
 use super::store::VariableOrigin;
@@ -24,49 +24,25 @@ impl<'t> SymbolicUnit<'t> {
         state: &mut SymbolicState,
         executions: &[Execution<'_>],
     ) {
-        let flow = self.code.flow;
-        let mut candidates: Vec<_> = executions
-            .iter()
-            .filter_map(|execution| {
-                let id = flow.statements[execution.position];
-                Some((
-                    execution,
-                    self.code.assigned_array(id, self.code.tree.statements[id].kind.executed_statement())?,
-                ))
-            })
-            .collect();
+        let code = self.code;
+        let mut candidates = Vec::new();
+        for execution in executions {
+            let kind = code.tree.statements[execution.statement].kind.executed_statement();
+            candidates.extend(code.assigned_array(execution.statement, kind).map(|assignment| (execution, assignment)));
+        }
         loop {
             let count = candidates.len();
-            let mut survivors = Vec::with_capacity(count);
-            for (execution, (target, value)) in candidates {
-                if self.keeps_shape(state, execution, target, value) {
-                    survivors.push((execution, (target, value)));
-                } else {
+            candidates.retain(|&(execution, (target, value))| {
+                let is_unchanged = keeps_shape(&mut self.point(state, execution), target, value);
+                if !is_unchanged {
                     self.havoc_shape(before, state, execution, target);
                 }
-            }
-            if survivors.len() == count {
+                is_unchanged
+            });
+            if candidates.len() == count {
                 return;
             }
-            candidates = survivors;
         }
-    }
-
-    /// Returns whether an allocatable array has the shape of the assigned value, so that it is not reallocated
-    /// (10.2.1.3).
-    fn keeps_shape(
-        &mut self,
-        state: &SymbolicState,
-        execution: &Execution<'_>,
-        target: &'t Reference,
-        value: &'t Expression,
-    ) -> bool {
-        let mut point = self.point(state, execution, self.code.flow.statements[execution.position]);
-        let Some(shape) = point.shape(value) else { return false };
-        let has_same_shape = |old: Dimensions| {
-            old.len() == shape.len() && old.iter().zip(&shape).all(|(old, new)| old.extent.as_ref() == Some(new))
-        };
-        shape.is_empty() || point.dimensions(target).is_some_and(has_same_shape)
     }
 
     /// Returns the dimensions of an allocatable array after an array assignment. If the shape is unchanged, so are the
@@ -80,17 +56,13 @@ impl<'t> SymbolicUnit<'t> {
         execution: &Execution<'_>,
     ) -> Option<Dimensions> {
         let old = old.filter(|old| old.len() == extents.len());
-        let has_shape = |old: &Dimensions| old.iter().zip(&extents).all(|(old, new)| old.extent.as_ref() == Some(new));
-        if old.as_ref().is_some_and(has_shape) {
+        if old.as_ref().is_some_and(|old| has_extents(old, &extents)) {
             return old;
         }
         let region = execution.region();
         let dimensions = extents.into_iter().enumerate().map(|(dimension, extent)| {
-            let new_lower = source_dimensions
-                .as_ref()
-                .and_then(|dimensions| dimensions.get(dimension))
-                .map(|bounds| bounds.lower.clone());
-            let new_lower = new_lower.unwrap_or_else(|| constant(1));
+            let source = source_dimensions.as_ref().and_then(|dimensions| dimensions.get(dimension));
+            let new_lower = source.map_or_else(|| constant(1), |bounds| bounds.lower.clone());
             let lower = match old.as_ref().map(|old| &old[dimension].lower) {
                 Some(lower) if *lower == new_lower => new_lower,
                 _ => self.store.variables.fresh_term("lbound", region, VariableOrigin::Joined),
@@ -105,24 +77,17 @@ impl<'t> SymbolicUnit<'t> {
         before: &SymbolicState,
         state: &mut SymbolicState,
         execution: &Execution<'_>,
-        id: StatementId,
         object: &'t Reference,
         options: &'t [(Identifier, Expression)],
     ) {
-        let Some(key) = self.code.key_of(id, object) else { return };
+        let Some(key) = self.code.key_of(execution.statement, object) else { return };
         let Some(last) = object.parts.last() else { return };
         let names = &self.code.tree.names;
-        let model = options
-            .iter()
-            .find(|(name, _)| matches!(names.text(name.name), "source" | "mold"))
-            .map(|(_, expression)| expression);
-        let mut point = self.point(before, execution, id);
+        let model = options.iter().find(|(name, _)| matches!(names.text(name.name), "source" | "mold"));
+        let mut point = self.point(before, execution);
         let new_dimensions = match (last.lists.first(), model) {
             (Some(list), _) => allocated_bounds(&mut point, &list.items),
-            (None, Some(model)) => match point.whole_array_dimensions(model) {
-                Some(dimensions) => Some(dimensions),
-                None => point.shape(model).and_then(dimensions_of_extents),
-            },
+            (None, Some((_, model))) => expression_dimensions(&mut point, model),
             (None, None) => None,
         };
         // A macro that is not defined may stand for the bounds of several dimensions.
@@ -139,23 +104,19 @@ impl<'t> SymbolicUnit<'t> {
         before: &SymbolicState,
         state: &mut SymbolicState,
         execution: &Execution<'_>,
-        id: StatementId,
         target: &'t Reference,
         value: &'t Expression,
     ) {
-        let Some(key) = self.code.key_of(id, target) else { return };
+        let Some(key) = self.code.key_of(execution.statement, target) else { return };
         let Some(last) = target.parts.last() else { return };
-        let mut point = self.point(before, execution, id);
+        let mut point = self.point(before, execution);
         let source_dimensions = point.whole_array_dimensions(value);
         let extents = match &source_dimensions {
             Some(dimensions) => dimensions.iter().map(|dimension| dimension.extent.clone()).collect(),
             None => point.shape(value),
         };
         let new_dimensions = match last.lists.first() {
-            None => match source_dimensions {
-                Some(dimensions) => Some(dimensions),
-                None => extents.and_then(dimensions_of_extents),
-            },
+            None => source_dimensions.or_else(|| dimensions_of_extents(extents?)),
             Some(list) => pointer_bounds(&mut point, &list.items, extents),
         };
         self.history.forget_components(state, &key);
@@ -167,24 +128,22 @@ impl<'t> SymbolicUnit<'t> {
         before: &SymbolicState,
         state: &mut SymbolicState,
         execution: &Execution<'_>,
-        id: StatementId,
         kind: &'t StatementKind,
     ) {
         let StatementKind::Associate(associations) = kind else { return };
         for association in associations {
-            let Some(symbol) = self.code.resolved.symbol_at(id + 1, association.name.name) else { continue };
+            let Some(symbol) = self.code.resolved.symbol_at(execution.statement + 1, association.name.name) else {
+                continue;
+            };
             if canonical_symbol(self.code.resolved, symbol) != symbol {
                 continue;
             }
-            let key = ArrayKey { symbol, components: Vec::new() };
+            let key = ArrayKey::new(symbol, &[]);
             let is_array = self.code.resolved.symbol(symbol).shape.is_some();
             let selector = &association.selector;
-            let mut point = self.point(before, execution, id);
+            let mut point = self.point(before, execution);
             if is_array {
-                let dimensions = match point.whole_array_dimensions(selector) {
-                    Some(selector_dimensions) => Some(selector_dimensions),
-                    None => point.shape(selector).and_then(dimensions_of_extents),
-                };
+                let dimensions = expression_dimensions(&mut point, selector);
                 self.history.set_array(state, &key, dimensions);
             } else if point.is_integer(selector) {
                 let value = point.integer(selector);
@@ -208,7 +167,7 @@ impl<'t> SymbolicUnit<'t> {
             if array.is_allocatable || array.is_pointer {
                 continue;
             }
-            let key = ArrayKey { symbol, components: Vec::new() };
+            let key = ArrayKey::new(symbol, &[]);
             let dimensions = self.declared_dimensions(before, statement, spec, &key);
             self.history.set_array(state, &key, dimensions);
         }
@@ -238,6 +197,21 @@ impl<'t> SymbolicUnit<'t> {
     }
 }
 
+/// Returns whether an allocatable array has the shape of the assigned value, so that it is not reallocated (10.2.1.3).
+fn keeps_shape(point: &mut Point<'_, '_>, target: &Reference, value: &Expression) -> bool {
+    let Some(shape) = point.shape(value) else { return false };
+    shape.is_empty() || point.dimensions(target).is_some_and(|old| has_extents(&old, &shape))
+}
+
+fn has_extents(dimensions: &[DimensionBounds], extents: &[Term]) -> bool {
+    dimensions.iter().map(|dimension| dimension.extent.as_ref()).eq(extents.iter().map(Some))
+}
+
+/// Returns the dimensions of an array expression. The lower bounds are 1 unless it is a whole array.
+fn expression_dimensions(point: &mut Point<'_, '_>, array: &Expression) -> Option<Dimensions> {
+    point.whole_array_dimensions(array).or_else(|| dimensions_of_extents(point.shape(array)?))
+}
+
 /// Evaluates the bounds in an ALLOCATE statement.
 pub fn allocated_bounds(point: &mut Point<'_, '_>, items: &[Argument]) -> Option<Dimensions> {
     let mut dimensions = Vec::with_capacity(items.len());
@@ -262,11 +236,7 @@ fn pointer_bounds(point: &mut Point<'_, '_>, items: &[Argument], extents: Option
         let ArgumentValue::Section(section) = &item.value else { return None };
         let lower = section.lower.as_ref().map_or(constant(1), |lower| point.integer(lower));
         dimensions.push(match &section.upper {
-            Some(upper) => {
-                let upper = point.integer(upper);
-                let extent = extent_between(&lower, &upper)?;
-                DimensionBounds { lower, upper: Some(upper), extent: Some(extent) }
-            }
+            Some(upper) => explicit_dimension(lower, point.integer(upper))?,
             None => from_extent(lower, extents.as_ref()?.get(index)?.clone())?,
         });
     }

@@ -3,7 +3,6 @@
 
 use camfort_math::symbolic::{Condition, SymbolicVariable, collect_variables};
 use camfort_semantics::flow::{BlockId, FlowPosition};
-use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::ArrayKey;
 use camfort_source::limits;
 use camfort_syntax::{ConstructId, ConstructKind, Reference, StatementId, StatementKind};
@@ -13,7 +12,7 @@ use super::code::ProcedureCall;
 use super::point::Point;
 use super::region::LoopRegionId;
 use super::state::SymbolicState;
-use super::store::{VariableInfo, VariableOrigin};
+use super::store::VariableOrigin;
 use super::summary::ReturnCondition;
 use super::unit::SymbolicUnit;
 
@@ -55,9 +54,9 @@ impl SymbolicUnit<'_> {
         let has_returned =
             call_guard.as_ref().map_or(condition.clone(), |guard| Condition::implies(guard, condition.clone()));
         self.exits.record_return(&has_returned);
-        let sources = Condition::all([path_condition.clone(), has_returned]);
+        let after_call = Condition::all([path_condition.clone(), has_returned]);
         if is_modelled {
-            return sources;
+            return after_call;
         }
         if is_known_to_stop {
             self.exits.record_unmodelled_end(id);
@@ -69,59 +68,16 @@ impl SymbolicUnit<'_> {
         };
         // After an unconditional call, the following statements are checked as if it returned.
         if call_guard.is_none() && !constructs.into_iter().any(is_branching) {
-            return sources;
+            return after_call;
         }
-        let reads = self.read_by_calls(state, id, enclosing_loops, &path_condition);
-        let returns = self.unmodelled_return(reads, enclosing_loops, call_guard.as_ref().unwrap_or(&path_condition));
-        Condition::all([sources, call_guard.map_or(returns.clone(), |guard| Condition::implies(&guard, returns))])
-    }
-
-    /// Returns an unmodelled condition that means "the call returns". It depends on the values that the call reads and
-    /// on the call's guard, because a callee typically stops when it finds such values invalid.
-    fn unmodelled_return(
-        &mut self,
-        reads: Vec<SymbolicVariable>,
-        enclosing_loops: &[LoopRegionId],
-        call_guard: &Condition,
-    ) -> Condition {
-        let region = enclosing_loops.last().copied().unwrap_or_default();
-        let origin = VariableOrigin::Data(reads.into());
-        let variable = self.store.variables.add(VariableInfo {
-            text: "the call returns".into(),
-            region,
-            origin,
-            definition: None,
-        });
-        self.exits.call_conditions.insert(variable, call_guard.clone());
-        Condition::Logical(variable, true)
-    }
-
-    /// Returns the variables that a statement's callees may read: their arguments and the shared variables.
-    fn read_by_calls(
-        &mut self,
-        state: &SymbolicState,
-        id: StatementId,
-        enclosing_loops: &[LoopRegionId],
-        path_condition: &Condition,
-    ) -> Vec<SymbolicVariable> {
-        let arguments = self.code.calls(id).arguments();
-        let is_read = |symbol: &SymbolId| {
-            self.code.is_shared(*symbol)
-                && self.code.resolved.symbol(*symbol).type_.is_none_or(|type_| !type_.base.is_character_or_floating())
-        };
-        let shared: Vec<&ArrayKey> = self.code.mentioned.keys.iter().filter(|key| is_read(&key.symbol)).collect();
-        let mut point = self.point_at(state, id, enclosing_loops, path_condition);
-        let mut reads: Vec<_> = arguments.into_iter().flat_map(|argument| point.variables_read(argument)).collect();
-        for key in shared {
-            let extents = match self.known_dimensions(state, key) {
-                Some(dimensions) => dimensions.iter().filter_map(|dimension| dimension.extent.clone()).collect(),
-                None => self.value(state, key).into_iter().collect::<Vec<_>>(),
-            };
-            extents.iter().for_each(|term| collect_variables(term, &mut reads));
-        }
-        reads.sort_unstable();
-        reads.dedup();
-        reads
+        // Whether the call returns is not modelled. It depends on the values that the call reads and on the call's
+        // guard, because a callee typically stops when it finds such values invalid.
+        let mut point = self.point_at(state, id, enclosing_loops, &path_condition);
+        let reads = read_by_calls(&mut point);
+        let variable = point.fresh("the call returns", VariableOrigin::Data(reads.into()));
+        self.exits.call_conditions.insert(variable, call_guard.clone().unwrap_or(path_condition));
+        let returns = Condition::Logical(variable, true);
+        Condition::all([after_call, call_guard.map_or(returns.clone(), |guard| Condition::implies(&guard, returns))])
     }
 
     /// Returns the path condition after a statement that may end the unit.
@@ -153,12 +109,9 @@ impl SymbolicUnit<'_> {
         Condition::all([path_condition, condition.not()])
     }
 
-    /// Records that whether the enclosing loops run to completion depends on `exit_condition`, the condition under which
-    /// control leaves the unit.
+    /// Records that the completion of the enclosing loops depends on a condition under which control leaves the unit.
     fn record_possible_end(&mut self, enclosing_loops: &[LoopRegionId], exit_condition: &Condition) {
-        let ends: Vec<_> =
-            enclosing_loops.iter().filter_map(|&region| self.store.regions[region].ends_normally).collect();
-        for variable in ends {
+        for variable in enclosing_loops.iter().filter_map(|&region| self.store.regions[region].ends_normally) {
             self.store.variables.add_dependence(variable, exit_condition);
         }
     }
@@ -176,12 +129,11 @@ impl SymbolicUnit<'_> {
 
     /// Returns the condition under which the unit returns to its callers. The unit must have been executed.
     pub fn return_condition(&mut self) -> ReturnCondition {
-        let unknown = ReturnCondition { condition: Condition::True, is_exact: false };
         // The set of arguments depends on the entry point.
         let is_entry = |id: &StatementId| matches!(self.code.tree.statements[*id].kind, StatementKind::Entry { .. });
         let exit_condition = Condition::any(self.exits.paths.iter().map(|(path_condition, _)| path_condition.clone()));
         if limits::exceeds!(exit_condition.size(), MAX_RETURN) || self.code.flow.statements.iter().any(is_entry) {
-            return unknown;
+            return ReturnCondition::UNKNOWN;
         }
         let condition = self.weaken_to_entry_values(&exit_condition);
         let may_stop = |id: StatementId| {
@@ -201,26 +153,43 @@ impl SymbolicUnit<'_> {
             Condition::Any(parts) => Condition::any(parts.iter().map(|part| self.weaken_to_entry_values(part))),
             Condition::True | Condition::False => condition.clone(),
             Condition::Compare(..) | Condition::Logical(..) => {
-                let mut variables = Vec::new();
-                condition.collect_variables(&mut variables);
-                let counts =
-                    |&variable: &_| matches!(self.store.variables.info(variable).origin, VariableOrigin::Counter);
-                let counts = variables.iter().any(counts);
+                let mut is_counter = |variable| self.store.variables.info(variable).origin == VariableOrigin::Counter;
+                let counts = condition.any_variable(&mut is_counter);
                 if counts || !self.store.depends_only_on_entry(condition) { Condition::True } else { condition.clone() }
             }
         }
     }
 }
 
+/// Returns the variables that a statement's callees may read: their arguments and the shared variables.
+fn read_by_calls(point: &mut Point<'_, '_>) -> Vec<SymbolicVariable> {
+    let code = point.unit.code;
+    let arguments = code.calls(point.statement).arguments();
+    let is_read = |key: &&ArrayKey| {
+        code.is_shared(key.symbol)
+            && code.resolved.symbol(key.symbol).type_.is_none_or(|type_| !type_.base.is_character_or_floating())
+    };
+    let mut reads: Vec<_> = arguments.into_iter().flat_map(|argument| point.variables_read(argument)).collect();
+    for key in code.mentioned.keys.iter().filter(is_read) {
+        let terms = match point.unit.known_dimensions(point.state, key) {
+            Some(dimensions) => dimensions.iter().filter_map(|dimension| dimension.extent.clone()).collect(),
+            None => Vec::from_iter(point.unit.value(point.state, key)),
+        };
+        terms.iter().for_each(|term| collect_variables(term, &mut reads));
+    }
+    reads.sort_unstable();
+    reads.dedup();
+    reads
+}
+
 /// Returns a callee's return condition in the caller's terms, as far as it can be expressed.
 fn callee_return_condition(point: &mut Point<'_, '_>, procedure: &Reference) -> ReturnCondition {
-    let unknown = ReturnCondition { condition: Condition::True, is_exact: false };
     let calls = point.unit.code.calls(point.statement);
-    let Some(ProcedureCall { site, callees }) = calls.call_for(procedure) else { return unknown };
+    let Some(ProcedureCall { site, callees }) = calls.call_for(procedure) else { return ReturnCondition::UNKNOWN };
     let mut return_conditions = Vec::new();
     let mut is_exact = callees.len() == 1;
     for callee in callees {
-        let Some(callee) = callee else { return unknown };
+        let Some(callee) = callee else { return ReturnCondition::UNKNOWN };
         is_exact &= callee.returns.is_exact;
         let mut binding = CallSubstitution::new(callee, site);
         let parts = callee.returns.condition.conjuncts().iter().map(|part| {
@@ -231,8 +200,7 @@ fn callee_return_condition(point: &mut Point<'_, '_>, procedure: &Reference) -> 
         return_conditions.push(Condition::all(parts.collect::<Vec<_>>()));
     }
     if return_conditions.is_empty() {
-        unknown
-    } else {
-        ReturnCondition { condition: Condition::any(return_conditions), is_exact }
+        return ReturnCondition::UNKNOWN;
     }
+    ReturnCondition { condition: Condition::any(return_conditions), is_exact }
 }

@@ -29,14 +29,9 @@ impl<'t> SymbolicUnit<'t> {
                 continue;
             }
             let source = format!("the configuration states '{}' ({})", fact.text, fact.location);
-            condition.for_each_variable(|variable| {
-                self.entry_values.applied_facts.add_fact(
-                    &mut self.store.variables,
-                    variable,
-                    condition.clone(),
-                    source.clone(),
-                )
-            });
+            let (facts, variables) = (&mut self.entry_values.applied_facts, &mut self.store.variables);
+            condition
+                .for_each_variable(|variable| facts.add_fact(variables, variable, condition.clone(), source.clone()));
             self.stated_facts.assumed.push(fact);
         }
     }
@@ -52,11 +47,9 @@ impl<'t> SymbolicUnit<'t> {
                 let reachability_query = self.store.with_definitions(path_condition);
                 self.solver.is_impossible(&[fact_query]) && self.solver.is_possible(&[reachability_query])
             });
-            contradictions.extend(is_broken.then_some(FactContradiction {
-                fact,
-                is_assigned: true,
-                sources: Vec::new(),
-            }));
+            if is_broken {
+                contradictions.push(FactContradiction { fact, is_assigned: true, sources: Vec::new() });
+            }
         }
         contradictions
     }
@@ -67,13 +60,10 @@ impl<'t> SymbolicUnit<'t> {
         for (operand, factor) in fact.sum.terms() {
             let SizeOperand::Local(name, _) = operand else { return None };
             let value = match self.stated_variable(name) {
-                Some(key) => {
-                    if let SymbolKind::Parameter(Some(value)) = self.code.resolved.symbol(key.symbol).kind {
-                        constant(value)
-                    } else {
-                        self.value(state, &key)?
-                    }
+                Some(key) if let SymbolKind::Parameter(Some(value)) = self.code.resolved.symbol(key.symbol).kind => {
+                    constant(value)
                 }
+                Some(key) => self.value(state, &key)?,
                 None if name.contains('%') => return None,
                 None => {
                     let new = || {
@@ -92,10 +82,8 @@ impl<'t> SymbolicUnit<'t> {
         let names: Vec<Name> =
             designator.split('%').map(|name| self.code.tree.names.get(name)).collect::<Option<_>>()?;
         let (&first, components) = names.split_first()?;
-        let symbol = canonical_symbol(
-            self.code.resolved,
-            self.code.resolved.symbol_at(*self.code.flow.statements.last()?, first)?,
-        );
+        let last = *self.code.flow.statements.last()?;
+        let symbol = canonical_symbol(self.code.resolved, self.code.resolved.symbol_at(last, first)?);
         let variable = self.code.resolved.symbol(symbol);
         let is_visible = matches!(variable.kind, SymbolKind::Parameter(_))
             || matches!(variable.kind, SymbolKind::Variable) && (variable.is_dummy || self.code.is_shared(symbol));

@@ -16,9 +16,9 @@ use super::state::{Renewal, SymbolicState};
 use super::unit::SymbolicUnit;
 
 /// The position and path condition of a statement's execution.
-#[derive(Clone)]
 pub struct Execution<'s> {
     pub position: FlowPosition,
+    pub statement: StatementId,
     /// The loops that enclose the statement.
     pub enclosing_loops: &'s [LoopRegionId],
     pub path_condition: &'s Condition,
@@ -34,29 +34,12 @@ impl Execution<'_> {
 impl<'t> SymbolicUnit<'t> {
     /// Executes a statement.
     pub fn step(&mut self, state: &mut SymbolicState, execution: &Execution<'_>) {
-        let tree = self.code.tree;
-        let id = self.code.flow.statements[execution.position];
-        let before = state.clone();
-        let kind = &tree.statements[id].kind;
-        self.execute_action(&before, state, execution, id, kind);
+        let kind = &self.code.tree.statements[execution.statement].kind;
+        self.execute_action(&state.clone(), state, execution, kind);
     }
 
-    pub(super) fn point<'p>(
-        &'p mut self,
-        state: &'p SymbolicState,
-        execution: &Execution<'_>,
-        statement: StatementId,
-    ) -> Point<'p, 't> {
-        let chain = execution.enclosing_loops.to_vec();
-        let bound = chain.iter().flat_map(|&region| self.store.regions[region].index_names.clone()).collect();
-        Point {
-            unit: self,
-            state,
-            statement,
-            enclosing_loops: chain,
-            path_condition: execution.path_condition.clone(),
-            bound_names: bound,
-        }
+    pub(super) fn point<'p>(&'p mut self, state: &'p SymbolicState, execution: &Execution<'_>) -> Point<'p, 't> {
+        self.point_at(state, execution.statement, execution.enclosing_loops, execution.path_condition)
     }
 
     fn execute_action(
@@ -64,19 +47,19 @@ impl<'t> SymbolicUnit<'t> {
         before: &SymbolicState,
         state: &mut SymbolicState,
         execution: &Execution<'_>,
-        id: StatementId,
         kind: &'t StatementKind,
     ) {
+        let id = execution.statement;
         if let StatementKind::If { condition, action } = kind {
-            let value = self.point(before, execution, id).condition(condition);
+            let value = self.point(before, execution).condition(condition);
             let mut evaluated = before.clone();
-            self.havoc_undeclared_arguments(&mut evaluated, execution, id, &StatementKind::IfThen(condition.clone()));
+            self.havoc_undeclared_arguments(&mut evaluated, execution, &StatementKind::IfThen(condition.clone()));
             let mut changed = evaluated.clone();
-            self.execute_action(&evaluated, &mut changed, execution, id, &action.kind);
+            self.execute_action(&evaluated, &mut changed, execution, &action.kind);
             *state = self.history.join(&[(value.not(), evaluated), (value, changed)], execution.region());
             return;
         }
-        let known_scalars = self.apply_modelled_effects(before, state, execution, id, kind);
+        let known_scalars = self.apply_modelled_effects(before, state, execution, kind);
         let renewal = self.history.renewal(execution.enclosing_loops);
         // Callers can also enter here.
         if let StatementKind::Entry { .. } = kind {
@@ -89,12 +72,12 @@ impl<'t> SymbolicUnit<'t> {
                 self.history.forget_aliases(state, canonical_symbol(self.code.resolved, symbol));
             }
         }
-        self.havoc_undeclared_arguments(state, execution, id, kind);
+        self.havoc_undeclared_arguments(state, execution, kind);
         self.havoc_defined(before, state, execution, &known_scalars, renewal);
         if let StatementKind::Call { procedure } = kind {
             self.move_allocation(before, state, id, procedure);
         }
-        self.apply_callee_allocations(before, state, execution, id, kind);
+        self.apply_callee_allocations(before, state, execution, kind);
     }
 
     /// Applies the effects of a statement that are modelled. Returns the scalars whose new values are known.
@@ -103,30 +86,27 @@ impl<'t> SymbolicUnit<'t> {
         before: &SymbolicState,
         state: &mut SymbolicState,
         execution: &Execution<'_>,
-        id: StatementId,
         kind: &'t StatementKind,
     ) -> BTreeSet<ArrayKey> {
-        let mut known_scalars: BTreeSet<ArrayKey> = BTreeSet::new();
+        let (id, mut known_scalars) = (execution.statement, BTreeSet::new());
         match kind {
             StatementKind::Assignment { target, value } if !is_statement_function(self.code.resolved, id, target) => {
-                self.assign(before, state, execution, id, target, value, &mut known_scalars);
+                self.assign(before, state, execution, target, value, &mut known_scalars);
             }
             StatementKind::Allocate { objects, options, .. } => {
                 for object in objects {
-                    self.allocate(before, state, execution, id, object, options);
+                    self.allocate(before, state, execution, object, options);
                 }
             }
             StatementKind::Deallocate { objects, .. } | StatementKind::Nullify(objects) => {
-                for object in objects {
-                    if let Some(key) = self.code.key_of(id, object) {
-                        self.history.set_array(state, &key, None);
-                    }
+                for key in objects.iter().filter_map(|object| self.code.key_of(id, object)) {
+                    self.history.set_array(state, &key, None);
                 }
             }
             StatementKind::PointerAssignment { target, value } => {
-                self.assign_pointer(before, state, execution, id, target, value);
+                self.assign_pointer(before, state, execution, target, value);
             }
-            StatementKind::Associate(_) => self.associate(before, state, execution, id, kind),
+            StatementKind::Associate(_) => self.associate(before, state, execution, kind),
             StatementKind::Block => self.declare_in_block(before, state, id),
             // The variables that these define get unknown values.
             StatementKind::End { .. }
@@ -171,17 +151,16 @@ impl<'t> SymbolicUnit<'t> {
         known_scalars
     }
 
-    #[allow(clippy::too_many_arguments, reason = "they are the statement and its position")]
     fn assign(
         &mut self,
         before: &SymbolicState,
         state: &mut SymbolicState,
         execution: &Execution<'_>,
-        id: StatementId,
         target: &'t Reference,
         value: &'t Expression,
         known_scalars: &mut BTreeSet<ArrayKey>,
     ) {
+        let id = execution.statement;
         let Some(key) = self.code.key_of(id, target) else { return };
         let last_has_list = target.parts.last().is_some_and(|part| !part.lists.is_empty());
         let class = self.code.resolved.classify(self.code.tree, id, target).last().copied();
@@ -190,21 +169,20 @@ impl<'t> SymbolicUnit<'t> {
         let is_integer = type_.is_some_and(|type_| type_.is_integer());
         match class {
             Some(PartClass::Scalar) if is_logical && !self.code.tree.is_fypp_generated(id) => {
-                let truth = self.point(before, execution, id).logical_term(value);
+                let truth = self.point(before, execution).logical_term(value);
                 self.history.set_scalar(state, &key, truth);
                 known_scalars.insert(key.clone());
             }
             Some(PartClass::Scalar) if is_integer && !self.code.tree.is_fypp_generated(id) => {
-                let mut point = self.point(before, execution, id);
-                let is_number = point.is_integer(value);
-                let term = if is_number { Some(point.integer(value)) } else { None };
-                if let Some(term) = term {
+                let mut point = self.point(before, execution);
+                if point.is_integer(value) {
+                    let term = point.integer(value);
                     self.history.set_scalar(state, &key, term);
                     known_scalars.insert(key.clone());
                 }
             }
             Some(PartClass::Array { rank: 1.. }) if !last_has_list && self.code.is_allocatable(id, target) => {
-                let mut point = self.point(before, execution, id);
+                let mut point = self.point(before, execution);
                 let (old, source_dimensions) = (point.dimensions(target), point.whole_array_dimensions(value));
                 let shape = point.shape(value).filter(|_| !point.context().is_defined_assignment(target, value));
                 let new = match shape {
@@ -246,7 +224,7 @@ impl<'t> SymbolicUnit<'t> {
         }
         let counters = self.counters_at(execution);
         let StatementCalls { unchanged_arguments, changed_shared, reshaped, passed_objects: objects, .. } =
-            code.calls(code.flow.statements[execution.position]);
+            code.calls(execution.statement);
         for key in defined.chain(objects.iter().cloned()).filter(|key| !unchanged_arguments.contains(key)) {
             for alias in code.associated_with(&key) {
                 self.history.renew_value(state, &alias, renewal);
@@ -283,10 +261,9 @@ impl<'t> SymbolicUnit<'t> {
         &mut self,
         state: &mut SymbolicState,
         execution: &Execution<'_>,
-        id: StatementId,
         kind: &StatementKind,
     ) {
-        for key in self.code.arguments_of_undeclared(id, kind) {
+        for key in self.code.arguments_of_undeclared(execution.statement, kind) {
             if !self.is_constant(key.symbol, &self.counters_at(execution)) {
                 let renewal = self.history.renewal(execution.enclosing_loops);
                 self.history.renew_value(state, &key, renewal);
@@ -308,9 +285,8 @@ impl<'t> SymbolicUnit<'t> {
         let Some((&Atom::SymbolicVariable(variable), 1)) = value.as_ref().and_then(|value| value.single_term()) else {
             return;
         };
-        let id = self.code.flow.statements[execution.position];
-        let arguments = self.code.calls(id).arguments();
-        let mut point = self.point(before, execution, id);
+        let arguments = self.code.calls(execution.statement).arguments();
+        let mut point = self.point(before, execution);
         let reads: Vec<_> = arguments.into_iter().flat_map(|argument| point.variables_read(argument)).collect();
         self.store.variables.add_reads(variable, reads);
     }
@@ -322,7 +298,7 @@ impl<'t> SymbolicUnit<'t> {
         let (renewal, mut applied) = (self.history.renewal(first.enclosing_loops), BTreeSet::new());
         for execution in statements {
             self.havoc_implicit(state, execution, &mut applied);
-            let id = self.code.flow.statements[execution.position];
+            let id = execution.statement;
             self.havoc_defined(before, state, execution, &BTreeSet::new(), renewal);
             let kind = self.code.tree.statements[id].kind.executed_statement();
             if self.code.assigned_array(id, kind).is_none() {
@@ -341,13 +317,14 @@ impl<'t> SymbolicUnit<'t> {
         execution: &Execution<'_>,
         reference: &Reference,
     ) {
-        let id = self.code.flow.statements[execution.position];
-        let symbol = reference.parts.first().and_then(|part| self.code.resolved.symbol_at(id, part.name.name));
-        if let Some(symbol) = symbol {
-            let renewal = self.history.renewal(execution.enclosing_loops);
-            self.history.renew_shapes(before, state, canonical_symbol(self.code.resolved, symbol), renewal);
-            self.history.forget_aliases(state, canonical_symbol(self.code.resolved, symbol));
-        }
+        let name = reference.parts.first().map(|part| part.name.name);
+        let Some(symbol) = name.and_then(|name| self.code.resolved.symbol_at(execution.statement, name)) else {
+            return;
+        };
+        let (symbol, renewal) =
+            (canonical_symbol(self.code.resolved, symbol), self.history.renewal(execution.enclosing_loops));
+        self.history.renew_shapes(before, state, symbol, renewal);
+        self.history.forget_aliases(state, symbol);
     }
 
     /// Returns the variables of the loops around a statement.

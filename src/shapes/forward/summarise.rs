@@ -8,12 +8,12 @@ use rustc_hash::FxHashMap;
 use thin_vec::ThinVec;
 
 use super::check::{CheckedStatement, Verdict};
-use super::footprint::{Footprint, LastAccess};
+use super::footprint::LastAccess;
 use super::obligation::Obligation;
 use super::region::LoopRegionId;
 use super::state::DimensionBounds;
-use super::store::{VariableInfo, VariableOrigin};
-use super::summary::{Assumption, CalleeAllocation, DummySummary, ProcedureSummary, ReturnCondition, SummaryParts};
+use super::store::{VariableInfo, VariableOrigin, condition_variables, term_variables};
+use super::summary::{Assumption, CalleeAllocation, ProcedureSummary, ReturnCondition};
 use super::unit::SymbolicUnit;
 
 /// The maximum number of preconditions that a procedure exports to its callers.
@@ -43,8 +43,7 @@ struct ExportNumbering {
 
 impl ExportNumbering {
     /// Assigns exported numbers to the given variables and to the variables in their definitions.
-    fn add_variables(&mut self, unit: &mut SymbolicUnit<'_>, variables: Vec<SymbolicVariable>) {
-        let mut pending = variables;
+    fn add_variables(&mut self, unit: &mut SymbolicUnit<'_>, mut pending: Vec<SymbolicVariable>) {
         let mut new = Vec::new();
         while let Some(variable) = pending.pop() {
             if self.numbers.contains_key(&variable) {
@@ -89,9 +88,7 @@ impl ExportNumbering {
     }
 
     fn term(&mut self, unit: &mut SymbolicUnit<'_>, term: &Term) -> Option<Term> {
-        let mut variables = Vec::new();
-        camfort_math::symbolic::collect_variables(term, &mut variables);
-        self.add_variables(unit, variables);
+        self.add_variables(unit, term_variables(term));
         substitute(term, &|variable| self.numbers.get(&variable).map(|&number| variable_term(number)))
     }
 
@@ -131,8 +128,8 @@ impl ExportNumbering {
         checked: &CheckedStatement,
         options: &AssumptionOptions<'_>,
     ) -> Option<Assumption> {
-        let open: Vec<&Obligation> = checked.unproved.iter().map(|&number| &checked.obligations[number]).collect();
-        let (first, other_obligations) = open.split_first()?;
+        let open: Vec<&Obligation> = checked.unproved_obligations().collect();
+        let (first, others) = open.split_first()?;
         let guard = Condition::all([checked.path_condition.clone(), first.guard.clone()]);
         // The obligations of a statement are checked together, so all their instances are exported together.
         let condition = Condition::all(checked.unproved_conditions.iter().cloned());
@@ -157,10 +154,7 @@ impl ExportNumbering {
             line: tree.source.texts.locate(tree.statements[checked.statement].span).1.line,
             file: options.file.to_path_buf(),
             text: (options.text)(unit, first),
-            other_obligations: other_obligations
-                .iter()
-                .map(|obligation| (obligation.rule, (options.text)(unit, obligation)))
-                .collect(),
+            other_obligations: others.iter().map(|other| (other.rule, (options.text)(unit, other))).collect(),
             guard,
             condition,
             is_exact,
@@ -169,49 +163,39 @@ impl ExportNumbering {
     }
 
     fn export_condition(&mut self, unit: &mut SymbolicUnit<'_>, condition: &Condition) -> Option<Condition> {
-        let mut variables = Vec::new();
-        condition.collect_variables(&mut variables);
-        self.add_variables(unit, variables);
+        self.add_variables(unit, condition_variables(condition));
         self.condition(condition)
     }
 }
 
-/// Builds a procedure's summary.
+/// Completes a summary that holds a procedure's interface and side effects, in the unit's own symbolic variables.
 pub fn summarise(
     unit: &mut SymbolicUnit<'_>,
-    mut parts: SummaryParts,
+    mut summary: ProcedureSummary,
     checked: &[CheckedStatement],
     options: &AssumptionOptions<'_>,
 ) -> ProcedureSummary {
     let mut numbering = ExportNumbering::default();
-    let dummies = std::mem::take(&mut parts.dummies)
-        .into_iter()
-        .map(|dummy| {
-            let dimensions = dummy.dimensions.and_then(|dimensions| {
-                let numbered = dimensions.into_iter().map(|DimensionBounds { lower, upper, extent }| {
-                    let mut option = |term: Option<Term>| match term {
-                        Some(term) => numbering.term(unit, &term).map(Some),
-                        None => Some(None),
-                    };
-                    let (upper, extent) = (option(upper)?, option(extent)?);
-                    Some(DimensionBounds { lower: numbering.term(unit, &lower)?, upper, extent })
-                });
-                numbered.collect::<Option<Vec<_>>>()
+    for dummy in &mut summary.dummies {
+        dummy.dimensions = dummy.dimensions.take().and_then(|dimensions| {
+            let numbered = dimensions.into_iter().map(|DimensionBounds { lower, upper, extent }| {
+                let mut option = |term: Option<Term>| match term {
+                    Some(term) => numbering.term(unit, &term).map(Some),
+                    None => Some(None),
+                };
+                let (upper, extent) = (option(upper)?, option(extent)?);
+                Some(DimensionBounds { lower: numbering.term(unit, &lower)?, upper, extent })
             });
-            let numbered = |LastAccess { position, guard }: &LastAccess| {
-                Some(LastAccess {
-                    position: numbering.term(unit, position)?,
-                    guard: numbering.export_condition(unit, guard)?,
-                })
-            };
-            let ends = dummy.footprint.last_accesses.iter().filter_map(numbered).collect();
-            DummySummary { dimensions, footprint: Footprint { last_accesses: ends }, ..dummy }
-        })
-        .collect();
-    let result = parts
-        .result_extents
-        .take()
-        .and_then(|extents| extents.iter().map(|extent| numbering.term(unit, extent)).collect());
+            numbered.collect()
+        });
+        let numbered = |LastAccess { position, guard }: &LastAccess| {
+            let position = numbering.term(unit, position)?;
+            Some(LastAccess { position, guard: numbering.export_condition(unit, guard)? })
+        };
+        dummy.footprint.last_accesses = dummy.footprint.last_accesses.iter().filter_map(numbered).collect();
+    }
+    summary.result_extents =
+        summary.result_extents.and_then(|extents| extents.iter().map(|extent| numbering.term(unit, extent)).collect());
     let returns = unit.return_condition();
     let condition = numbering.export_condition(unit, &returns.condition);
     let is_exact = returns.is_exact && condition.is_some();
@@ -224,14 +208,5 @@ pub fn summarise(
         provisos.map(|proviso| numbering.export_condition(unit, proviso).unwrap_or(Condition::False)).collect();
     let allocations =
         unit.allocations().into_iter().filter_map(|allocation| numbering.allocation(unit, allocation)).collect();
-    let variables = numbering.variables;
-    let parts = SummaryParts { dummies, result_extents: result, ..parts };
-    ProcedureSummary {
-        returns,
-        allocations,
-        assumptions,
-        provisos,
-        variables,
-        ..ProcedureSummary::from_interface(parts)
-    }
+    ProcedureSummary { returns, allocations, assumptions, provisos, variables: numbering.variables, ..summary }
 }

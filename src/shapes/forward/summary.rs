@@ -64,6 +64,10 @@ pub struct ReturnCondition {
     pub is_exact: bool,
 }
 
+impl ReturnCondition {
+    pub const UNKNOWN: Self = ReturnCondition { condition: Condition::True, is_exact: false };
+}
+
 impl ProcedureSummary {
     /// Returns the position of the dummy argument for each argument of a call of this procedure.
     pub fn dummy_positions(&self, site: &CallSite<'_>) -> Vec<Option<usize>> {
@@ -79,41 +83,6 @@ impl ProcedureSummary {
         let dimensions = self.dummies.iter().flat_map(|dummy| dummy.dimensions.iter().flatten());
         dimensions.filter_map(|dimension| dimension.upper.as_ref()).any(|upper| any_variable(upper, &mut is_dummy))
     }
-
-    /// Creates a summary from the interface alone. The procedure is assumed to have no preconditions and to return.
-    pub fn from_interface(parts: SummaryParts) -> Self {
-        let SummaryParts { name, file, dummies, result_extents: result, shared_changes, may_stop, has_stop } = parts;
-        ProcedureSummary {
-            name,
-            file,
-            dummies,
-            shared_changes,
-            may_stop,
-            has_stop,
-            returns: ReturnCondition { condition: Condition::True, is_exact: false },
-            result_extents: result,
-            allocations: Vec::new(),
-            assumptions: Vec::new(),
-            provisos: Vec::new(),
-            variables: Vec::new(),
-        }
-    }
-}
-
-/// The parts of a summary that are known without executing the procedure.
-#[derive(Clone, Debug)]
-pub struct SummaryParts {
-    pub name: String,
-    pub file: PathBuf,
-    /// The procedure's dummy arguments. Their bounds are expressed in the procedure's own symbolic variables.
-    pub dummies: Vec<DummySummary>,
-    pub result_extents: Option<Vec<Term>>,
-    /// The non-local variables that the procedure may change.
-    pub shared_changes: SharedChanges,
-    /// Whether the procedure may end the program.
-    pub may_stop: bool,
-    /// Whether the procedure has a STOP, or calls a procedure that has one.
-    pub has_stop: bool,
 }
 
 /// The variables of modules, COMMON blocks and hosts that a procedure may change.

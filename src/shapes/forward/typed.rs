@@ -15,11 +15,9 @@ impl Point<'_, '_> {
     /// Returns the type category of an expression. The counters of FORALL and of implied DO loops are integers.
     fn category(&self, expression: &Expression) -> Option<TypeCategory> {
         let context = self.context();
-        let reference_type = |reference: &Reference| match reference.as_name() {
-            Some(name) if self.bound_names.iter().any(|(bound, _)| *bound == name.name) => {
-                Some(ExpressionType::INTEGER)
-            }
-            _ => context.apparent_type(reference),
+        let reference_type = |reference: &Reference| match self.bound_value(reference) {
+            Some(_) => Some(ExpressionType::INTEGER),
+            None => context.apparent_type(reference),
         };
         Some(context.type_assuming(expression, &reference_type)?.category)
     }

@@ -44,13 +44,13 @@ impl<'t> SymbolicUnit<'t> {
     pub fn new(
         code: &'t UnitCode<'t>,
         regions: LoopRegions,
-        source: &'t dyn ObligationSource,
+        obligation_source: &'t dyn ObligationSource,
         program: ProgramFacts<'t>,
         solver: ConditionSolver,
     ) -> Self {
         SymbolicUnit {
             code,
-            obligation_source: source,
+            obligation_source,
             store: ValueStore::new(regions, code.stopping_calls.clone()),
             solver,
             facts: Facts::default(),
@@ -122,12 +122,16 @@ impl<'t> SymbolicUnit<'t> {
         let symbol = self.code.global_symbol(name)?;
         let components =
             components.iter().map(|component| self.code.tree.names.get(component)).collect::<Option<_>>()?;
-        let key = ArrayKey { symbol, components };
+        self.aspect_value(state, &ArrayKey { symbol, components }, aspect)
+    }
+
+    /// Returns the value, an extent or a lower bound of a variable in a state, as `aspect` selects.
+    pub(super) fn aspect_value(&mut self, state: &SymbolicState, key: &ArrayKey, aspect: Aspect) -> Option<Term> {
         match aspect {
-            Aspect::Value => self.value(state, &key),
+            Aspect::Value => self.value(state, key),
             Aspect::Present | Aspect::Storage => None,
-            Aspect::Extent(dimension) => self.known_dimensions(state, &key)?.get(dimension)?.extent.clone(),
-            Aspect::LowerBound(dimension) => Some(self.known_dimensions(state, &key)?.get(dimension)?.lower.clone()),
+            Aspect::Extent(dimension) => self.known_dimensions(state, key)?.get(dimension)?.extent.clone(),
+            Aspect::LowerBound(dimension) => Some(self.known_dimensions(state, key)?.get(dimension)?.lower.clone()),
         }
     }
 }

@@ -18,7 +18,7 @@ use super::point::Point;
 use super::region::{LoopRegion, LoopRegionId, enclosing_regions};
 use super::state::{SymbolicState, from_extent};
 use super::step::Execution;
-use super::store::{VariableInfo, VariableOrigin, boolean_variables};
+use super::store::{VariableOrigin, boolean_variables};
 use super::unit::SymbolicUnit;
 
 /// An edge into a block.
@@ -114,28 +114,22 @@ impl BlockWalk<'_, '_> {
                 .last()
                 .is_some_and(|&region| unit.store.regions[region].first == position && unit.is_counted(region));
             let outer = &enclosing_loops[..enclosing_loops.len() - usize::from(is_header)];
-            unit.havoc_implicit(
-                &mut state,
-                &Execution { position, enclosing_loops: outer, path_condition: &path_condition },
-                &mut BTreeSet::new(),
-            );
+            let execution =
+                Execution { position, statement: id, enclosing_loops: outer, path_condition: &path_condition };
+            unit.havoc_implicit(&mut state, &execution, &mut BTreeSet::new());
             if code.is_inert(position) {
                 continue;
             }
             if code.flow.effects.calls.binary_search(&position).is_ok() && code.changes_in_condition(id) {
-                unit.havoc_at(
-                    &state.clone(),
-                    &mut state,
-                    &[Execution { position, enclosing_loops: outer, path_condition: &path_condition }],
-                );
+                unit.havoc_at(&state.clone(), &mut state, std::slice::from_ref(&execution));
             }
-            visitor.statement(&mut unit.point_at(&state, id, outer, &path_condition));
+            visitor.statement(&mut unit.point(&state, &execution));
             // The header of a loop ends its block.
             if is_header {
                 return self.leave_header(block, &enclosing_loops, &state, &path_condition);
             }
             let before = state.clone();
-            unit.step(&mut state, &Execution { position, enclosing_loops: outer, path_condition: &path_condition });
+            unit.step(&mut state, &execution);
             path_condition = unit.condition_after_calls(&before, position, path_condition, outer);
             path_condition = unit.condition_after_possible_end(&before, id, path_condition, outer);
             if limits::exceeds!(path_condition.size(), MAX_PARTS_IN_BLOCK) {
@@ -214,14 +208,10 @@ impl BlockWalk<'_, '_> {
 
     /// Returns the path condition and the state at the start of a block.
     fn enter_block(&mut self, block: BlockId, edges: Vec<IncomingEdge>) -> (Condition, SymbolicState) {
-        let enclosing_loops =
-            enclosing_regions(&self.unit.store.regions, self.unit.code.flow.control.blocks[block].first);
-        let innermost = enclosing_loops.last().copied().unwrap_or_default();
-        let joined_in = if self.unit.store.regions[innermost].first == self.unit.code.flow.control.blocks[block].first {
-            self.unit.store.regions[innermost].parent.unwrap_or_default()
-        } else {
-            innermost
-        };
+        let (regions, first) = (&self.unit.store.regions, self.unit.code.flow.control.blocks[block].first);
+        let innermost = enclosing_regions(regions, first).last().copied().unwrap_or_default();
+        let joined_in =
+            if regions[innermost].first == first { regions[innermost].parent.unwrap_or_default() } else { innermost };
         let path_condition = self.path_condition(block, &edges);
         let path_condition = self.unit.store.named_if_long(path_condition, joined_in);
         let pairs: Vec<(Condition, SymbolicState)> =
@@ -238,14 +228,10 @@ impl BlockWalk<'_, '_> {
         let mut entry_conditions = Vec::new();
         for region in self.unit.store.regions.iter().skip(1) {
             let Some(entered) = &region.entry_condition else { continue };
-            let is_inside = |edge: &IncomingEdge| {
-                edge.source.is_some_and(|source| {
-                    let first = blocks[source].first;
-                    region.first <= first && first <= region.last
-                })
-            };
+            let is_inside =
+                |edge: &IncomingEdge| edge.source.is_some_and(|source| region.contains(blocks[source].first));
             let leads_here_only = !region.exits.leaves_unit && region.exits.targets.iter().all(|&exit| exit == block);
-            let is_outside = !(region.first <= blocks[block].first && blocks[block].first <= region.last);
+            let is_outside = !region.contains(blocks[block].first);
             let all_paths =
                 region.exits.is_left_early() && leads_here_only && is_outside && self.is_normal_exit(region, block);
             if all_paths && edges.iter().any(is_inside) {
@@ -266,12 +252,9 @@ impl BlockWalk<'_, '_> {
     /// Returns whether control reaches `block` when a loop completes normally. Also returns `true` if the loop cannot
     /// complete normally.
     fn is_normal_exit(&self, region: &LoopRegion, block: BlockId) -> bool {
-        let header = self.unit.code.flow.control.block_of[region.first];
-        let leaves = |target: BlockId| {
-            let first = self.unit.code.flow.control.blocks[target].first;
-            !(region.first <= first && first <= region.last)
-        };
-        self.unit.code.flow.control.successors(header).filter(|&target| leaves(target)).all(|target| target == block)
+        let control = &self.unit.code.flow.control;
+        let mut targets = control.successors(control.block_of[region.first]);
+        targets.all(|target| target == block || region.contains(control.blocks[target].first))
     }
 
     /// Models a backward jump into the middle of a loop. The jump's condition and the values that the loop changes are
@@ -290,14 +273,8 @@ impl BlockWalk<'_, '_> {
         for key in &self.unit.code.mentioned.keys {
             self.unit.value(&state, key).iter().for_each(|value| collect_variables(value, &mut reads));
         }
-        let info = VariableInfo {
-            text: "a jump back".into(),
-            region,
-            origin: VariableOrigin::Opaque(reads.into()),
-            definition: None,
-        };
-        let condition =
-            Condition::all([entered.clone(), Condition::Logical(self.unit.store.variables.add(info), true)]);
+        let jumps = self.unit.store.variables.fresh("a jump back", region, VariableOrigin::Opaque(reads.into()));
+        let condition = Condition::all([entered.clone(), Condition::Logical(jumps, true)]);
         IncomingEdge { source: None, condition, state }
     }
 
@@ -326,11 +303,8 @@ impl BlockWalk<'_, '_> {
             let condition = Condition::all([path_condition.clone(), condition]);
             self.record_early_exit(enclosing_loops, target, &condition);
             if target > block && condition != Condition::False {
-                self.pending.entry(target).or_default().push(IncomingEdge {
-                    source: Some(block),
-                    condition,
-                    state: state.clone(),
-                });
+                let edge = IncomingEdge { source: Some(block), condition, state: state.clone() };
+                self.pending.entry(target).or_default().push(edge);
             }
         }
     }
@@ -340,7 +314,7 @@ impl BlockWalk<'_, '_> {
         let to = self.unit.code.flow.control.blocks[target].first;
         for &region in enclosing_loops {
             let loop_region = &self.unit.store.regions[region];
-            if (to < loop_region.first || to > loop_region.last)
+            if !loop_region.contains(to)
                 && let Some(variable) = loop_region.ends_normally
             {
                 self.unit.store.variables.add_dependence(variable, condition);

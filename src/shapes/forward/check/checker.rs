@@ -8,7 +8,7 @@ use camfort_solve::conditions::{ConditionSolver, Model, Satisfiable};
 use super::verdict::CheckedStatement;
 use crate::forward::entry::EntryValues;
 use crate::forward::exits::UnitExits;
-use crate::forward::store::{FactOrigin, Facts, ValueStore, boolean_variables};
+use crate::forward::store::{FactOrigin, Facts, ValueStore, boolean_variables, condition_variables};
 use crate::forward::unit::SymbolicUnit;
 
 /// Decides the obligations of a unit. It borrows the parts of the unit that this needs.
@@ -22,8 +22,8 @@ pub struct ObligationChecker<'u> {
 
 impl SymbolicUnit<'_> {
     pub fn checker(&mut self) -> ObligationChecker<'_> {
-        let SymbolicUnit { store, solver, facts, entry_values: entry, exits, .. } = self;
-        ObligationChecker { store, solver, facts, entry_values: entry, exits }
+        let SymbolicUnit { store, solver, facts, entry_values, exits, .. } = self;
+        ObligationChecker { store, solver, facts, entry_values, exits }
     }
 }
 
@@ -39,6 +39,12 @@ impl ObligationChecker<'_> {
         let known_conditions = self.background_for(&conjuncts, with_facts);
         conjuncts.extend(known_conditions);
         conjuncts
+    }
+
+    /// Returns whether conditions certainly contradict each other, given the definitions of their variables.
+    pub(super) fn is_impossible(&mut self, conditions: impl IntoIterator<Item = Condition>) -> bool {
+        let question = self.with_background(conditions, false);
+        self.solver.is_impossible(&question)
     }
 
     /// Returns the definitions and facts about the variables of the given conditions.
@@ -84,8 +90,7 @@ impl ObligationChecker<'_> {
             let broken = obligation.condition.not();
             let parts = [checked.path_condition.clone(), obligation.guard.clone(), broken];
             let question = Condition::all(self.with_background(parts, true));
-            let mut variables = Vec::new();
-            question.collect_variables(&mut variables);
+            let variables = condition_variables(&question);
             let truths = boolean_variables(&question);
             let numbers = variables.into_iter().filter(|variable| !truths.contains(variable)).collect::<BTreeSet<_>>();
             let small = numbers.into_iter().flat_map(|variable| {

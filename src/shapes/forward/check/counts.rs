@@ -58,11 +58,8 @@ impl VerdictCounts {
             (self.assumed, "assumed"),
             (self.undecided, "undecided"),
         ];
-        let parts: Vec<String> = labelled_counts
-            .iter()
-            .filter(|(count, _)| *count > 0)
-            .map(|(count, word)| format!("{count} {word}"))
-            .collect();
+        let non_zero = labelled_counts.iter().filter(|(count, _)| *count > 0);
+        let parts: Vec<String> = non_zero.map(|(count, word)| format!("{count} {word}")).collect();
         let total = camfort_diagnostics::counts::counted(self.obligations, "check");
         if parts.is_empty() { total } else { format!("{total}: {}", parts.join(", ")) }
     }

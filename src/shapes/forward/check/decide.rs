@@ -25,10 +25,9 @@ struct InstantiatedObligation {
 impl InstantiatedObligation {
     /// Returns the facts that hold after the statement has been executed.
     fn facts<'a>(&'a self, path_condition: &'a Condition) -> impl Iterator<Item = Implication> + 'a {
-        let instances = self.instances.iter().map(|instance| (&instance.path_condition, &instance.condition));
-        instances
-            .chain([(path_condition, &self.condition)])
-            .map(|(premise, conclusion)| (premise.clone(), conclusion.clone()))
+        let instances =
+            self.instances.iter().map(|instance| (instance.path_condition.clone(), instance.condition.clone()));
+        instances.chain([(path_condition.clone(), self.condition.clone())])
     }
 }
 
@@ -169,28 +168,24 @@ impl ObligationChecker<'_> {
         }
         let broken = condition.not();
         let context = self.store.relevant_conjuncts(path_condition, &[guard.clone(), broken.clone()]);
-        let question = self.with_background([context, guard.clone(), broken], false);
-        let is_proved = self.solver.is_impossible(&question);
+        let is_proved = self.is_impossible([context, guard.clone(), broken]);
         if is_proved {
             self.facts.add_proved(path_condition.clone(), claim);
         }
         is_proved
     }
 
-    fn certain_anomalies(&mut self, path_condition: &Condition, anomalies: Vec<Anomaly>) -> Vec<Anomaly> {
-        let mut certain_anomalies = Vec::new();
-        for anomaly in anomalies {
+    fn certain_anomalies(&mut self, path_condition: &Condition, mut anomalies: Vec<Anomaly>) -> Vec<Anomaly> {
+        anomalies.retain(|anomaly| {
             let guarded_path = Condition::all([path_condition.clone(), anomaly.guard.clone()]);
             let reachability_query = self.with_background([guarded_path.clone()], true);
             // A fact may come from a faulty statement, so it can excuse an anomaly but cannot establish one.
             let intention_query = self.with_background([guarded_path.clone(), anomaly.harmless_if.clone()], false);
             let is_certain =
                 self.solver.is_impossible(&intention_query) && !self.solver.is_impossible(&reachability_query);
-            if is_certain && self.gap(&guarded_path, std::slice::from_ref(&anomaly.harmless_if)).is_none() {
-                certain_anomalies.push(anomaly);
-            }
-        }
-        certain_anomalies
+            is_certain && self.gap(&guarded_path, std::slice::from_ref(&anomaly.harmless_if)).is_none()
+        });
+        anomalies
     }
 
     /// Returns whether an array operand is certainly empty, given the extents of the operands. Every conformable
@@ -198,8 +193,7 @@ impl ObligationChecker<'_> {
     fn has_empty_operand(&mut self, path_condition: &Condition, operands: &[Term]) -> bool {
         operands.iter().any(|extent| {
             let has_elements = Condition::at_most(&constant(1), extent).unwrap_or(Condition::True);
-            let question = self.with_background([path_condition.clone(), has_elements], false);
-            self.solver.is_impossible(&question)
+            self.is_impossible([path_condition.clone(), has_elements])
         })
     }
 
@@ -211,14 +205,12 @@ impl ObligationChecker<'_> {
         if assumptions.is_empty() {
             return premises;
         }
-        let question = self.with_background(premises.iter().chain(&assumptions).cloned(), false);
-        if !self.solver.is_impossible(&question) {
+        if !self.is_impossible(premises.iter().chain(&assumptions).cloned()) {
             premises.extend(assumptions);
             return premises;
         }
         for condition in assumptions {
-            let query = self.with_background(premises.iter().cloned().chain([condition.clone()]), false);
-            if !self.solver.is_impossible(&query) {
+            if !self.is_impossible(premises.iter().cloned().chain([condition.clone()])) {
                 premises.push(condition);
             }
         }
@@ -234,11 +226,11 @@ impl ObligationChecker<'_> {
     ) -> Vec<(usize, Implication)> {
         checked.verdict = Verdict::Assumed;
         let obligations = self.instantiate_unproved(checked, &checked.path_condition, CalleeStops::Possible);
-        let spoken_of: Vec<Condition> = obligations
+        let mentioned: Vec<Condition> = obligations
             .iter()
             .flat_map(|obligation| [obligation.guard.clone(), checked.obligations[obligation.index].condition.clone()])
             .collect();
-        let context = self.store.relevant_conjuncts(&checked.path_condition, &spoken_of);
+        let context = self.store.relevant_conjuncts(&checked.path_condition, &mentioned);
         let binding = obligations.iter().filter(|obligation| checked.obligations[obligation.index].tolerance.is_none());
         let facts = binding
             .flat_map(|obligation| obligation.facts(&checked.path_condition).map(|fact| (obligation.index, fact)))
@@ -258,11 +250,8 @@ impl ObligationChecker<'_> {
         let is_direct = |obligation: &&InstantiatedObligation| {
             !matches!(checked.obligations[obligation.index].subject, Subject::Callee { .. })
         };
-        let direct_guards: Vec<Condition> = obligations
-            .iter()
-            .filter(|obligation| !can_hold && is_direct(obligation))
-            .map(|obligation| obligation.guard.clone())
-            .collect();
+        let direct = obligations.iter().filter(|obligation| !can_hold && is_direct(obligation));
+        let direct_guards: Vec<Condition> = direct.map(|obligation| obligation.guard.clone()).collect();
         let is_empty = !(can_hold && has_all) && self.has_empty_operand(&context, operands);
         let (operands, guards, direct_guards) =
             if is_empty { (&[][..], Vec::new(), Vec::new()) } else { (operands, guards, direct_guards) };
@@ -313,23 +302,17 @@ impl ObligationChecker<'_> {
         if arrays.named.is_empty() || !checked.enclosing_loops.iter().any(may_stop) {
             return None;
         }
-        let path_condition = self.exits.without_iteration_returns(
-            &self.store.variables,
-            &checked.path_condition,
-            &checked.enclosing_loops,
-        );
+        let loops = &checked.enclosing_loops;
+        let path_condition =
+            self.exits.without_iteration_returns(&self.store.variables, &checked.path_condition, loops);
         let obligations = self.instantiate_unproved(checked, &path_condition, CalleeStops::Ignored);
         let (parts, _) = combined_conditions(&obligations);
         // The same instances cannot force anything new.
         if parts == checked.unproved_conditions {
             return None;
         }
-        let premises: Vec<Condition> = premises
-            .iter()
-            .map(|premise| {
-                self.exits.without_iteration_returns(&self.store.variables, premise, &checked.enclosing_loops)
-            })
-            .collect();
+        let without_returns = |premise| self.exits.without_iteration_returns(&self.store.variables, premise, loops);
+        let premises: Vec<Condition> = premises.iter().map(without_returns).collect();
         self.forced_equality(&path_condition, &premises, &parts, arrays)
     }
 
@@ -351,7 +334,7 @@ impl ObligationChecker<'_> {
         obligations
     }
 
-    /// Instantiates an obligation for the first and last iterations of its loops, under the path condition `path_condition`.
+    /// Instantiates an obligation for the first and last iterations of its loops, under a path condition.
     fn instantiate(
         &mut self,
         checked: &CheckedStatement,
@@ -367,13 +350,8 @@ impl ObligationChecker<'_> {
         for instance in &mut instances {
             instance.condition = Condition::implies(&obligation.guard, instance.condition.clone());
         }
-        let guarded_condition = Condition::implies(&obligation.guard, obligation.condition.clone());
-        InstantiatedObligation {
-            index: number,
-            guard: obligation.guard.clone(),
-            condition: guarded_condition,
-            instances,
-        }
+        let condition = Condition::implies(&obligation.guard, obligation.condition.clone());
+        InstantiatedObligation { index: number, guard: obligation.guard.clone(), condition, instances }
     }
 
     /// Returns a failing verdict for the first obligation that fails without regard to the statement's other
@@ -385,23 +363,21 @@ impl ObligationChecker<'_> {
         operands: &[Term],
         obligations: Vec<InstantiatedObligation>,
     ) -> Option<Verdict> {
-        for InstantiatedObligation { index: number, guard, condition: guarded_condition, instances } in obligations {
+        for InstantiatedObligation { index: number, guard, condition, instances } in obligations {
             let premises = self.premises(context, operands, std::slice::from_ref(&guard));
             let parts: Vec<Condition> =
-                instances.iter().map(|instance| instance.condition.clone()).chain([guarded_condition]).collect();
-            let question = self.with_background(premises.iter().chain(&parts).cloned(), false);
-            if !self.solver.is_impossible(&question) {
+                instances.iter().map(|instance| instance.condition.clone()).chain([condition]).collect();
+            if !self.is_impossible(premises.iter().chain(&parts).cloned()) {
                 continue;
             }
             // A loop-invariant failure is not attributed to an iteration.
             let is_loop_dependent = checked.obligations[number]
                 .condition
                 .any_variable(&mut |variable| self.store.variables.info(variable).region != LoopRegionId::default());
-            let failing_instance = instances.into_iter().filter(|_| is_loop_dependent).find(|instance| {
-                let question =
-                    self.with_background(premises.iter().cloned().chain([instance.condition.clone()]), false);
-                self.solver.is_impossible(&question)
-            });
+            let failing_instance = instances
+                .into_iter()
+                .filter(|_| is_loop_dependent)
+                .find(|instance| self.is_impossible(premises.iter().cloned().chain([instance.condition.clone()])));
             let guarded_path = Condition::all([checked.path_condition.clone(), guard]);
             let gap = self.gap(&guarded_path, &parts);
             return Some(gap.map_or(Verdict::Fails(number, failing_instance), Verdict::Undecided));

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use camfort_math::symbolic::{
-    Atom, Condition, Relation, SymbolicVariable, Term, any_variable, collect_variables, constant, variable_term,
+    Atom, Condition, Relation, SymbolicVariable, Term, any_variable, constant, variable_term,
 };
 use camfort_solve::conditions::Satisfiable;
 use rustc_hash::FxHashSet;
@@ -13,7 +13,7 @@ use rustc_hash::FxHashSet;
 use super::checker::ObligationChecker;
 use super::verdict::{Equality, differ_by_at_most};
 use crate::forward::obligation::NamedArray;
-use crate::forward::store::{Aspect, EntryValue, ValueStore, VariableOrigin};
+use crate::forward::store::{Aspect, EntryValue, ValueStore, VariableOrigin, term_variables};
 
 /// The largest difference between extents that count as nearly equal. The border that a stencil skips is assumed to be
 /// no wider.
@@ -34,7 +34,7 @@ pub(super) struct CandidateArrays {
 struct EqualityCandidate {
     equality: Equality,
     /// The right side of the equality: a second extent, or 1.
-    right_side: Term,
+    right_extent: Term,
     /// The condition that the two extents differ too much to count as nearly equal.
     far_apart: Condition,
 }
@@ -50,7 +50,7 @@ impl EqualityCandidate {
     ) -> Option<Self> {
         let right_extent = right.as_ref().map_or(constant(1), |(_, term)| term.clone());
         let equal = Condition::equal(&left.1, &right_extent)?;
-        let far_apart_condition = if right.is_some() {
+        let far_apart = if right.is_some() {
             let with_slack = |slack: i64| right_extent.clone().checked_add_constant(slack);
             store.within_bounds(&left.1, &with_slack(-MAX_SLACK)?, Some(&with_slack(MAX_SLACK)?))?.not()
         } else {
@@ -58,7 +58,7 @@ impl EqualityCandidate {
         };
         let is_open = !matches!(equal, Condition::True | Condition::False);
         let equality = Equality { array: array.name.clone(), left, right, slack: 0 };
-        is_open.then_some(EqualityCandidate { equality, right_side: right_extent, far_apart: far_apart_condition })
+        is_open.then_some(EqualityCandidate { equality, right_extent, far_apart })
     }
 }
 
@@ -84,8 +84,8 @@ impl ObligationChecker<'_> {
         if candidates.is_empty() || candidates.len() > 1 && self.solver.is_possible(&[Condition::all(all_far)]) {
             return None;
         }
-        for EqualityCandidate { mut equality, right_side: right_extent, far_apart: far_apart_condition } in candidates {
-            if !self.solver.is_impossible(&[Condition::all(with_parts.iter().cloned().chain([far_apart_condition]))]) {
+        for EqualityCandidate { mut equality, right_extent, far_apart } in candidates {
+            if !self.solver.is_impossible(&[Condition::all(with_parts.iter().cloned().chain([far_apart]))]) {
                 continue;
             }
             if equality.right.is_some() {
@@ -141,22 +141,23 @@ impl ObligationChecker<'_> {
                 || right.into_iter().chain([left]).all(|(_, extent)| extent.as_constant().is_none())
         });
         pairs.extend(arrays().flat_map(|array| known_extents(array).map(move |extent| (array, extent, None))));
-        let is_spoken_of = |term| any_variable(term, &mut |variable| parts.iter().any(|part| part.mentions(variable)));
+        let is_mentioned = |term| any_variable(term, &mut |variable| parts.iter().any(|part| part.mentions(variable)));
         let unit_extent = constant(1);
         let mut seen_pairs = FxHashSet::default();
         pairs.retain(|&(_, (_, left), right)| {
             let right_extent = right.map_or(&unit_extent, |(_, extent)| extent);
             // An unmodelled ALLOCATE or assignment may have given the array this shape.
-            let is_made_so = || self.is_from_unmodelled_change(left) && self.is_from_unmodelled_change(right_extent);
-            let is_given_so = || {
+            let may_be_reshaped =
+                || self.is_from_unmodelled_change(left) && self.is_from_unmodelled_change(right_extent);
+            let is_intended = || {
                 self.is_set_externally(left)
                     && self.is_set_externally(right_extent)
                     && are_both_equal_to_another(parts, left, right_extent)
             };
             seen_pairs.insert((left.min(right_extent), left.max(right_extent)))
-                && (is_spoken_of(left) || is_spoken_of(right_extent))
-                && !is_made_so()
-                && !is_given_so()
+                && (is_mentioned(left) || is_mentioned(right_extent))
+                && !may_be_reshaped()
+                && !is_intended()
                 && !self.is_contract(left, right_extent, named_arrays)
                 && !self.may_be_equal_by_definition(left, right_extent)
         });
@@ -192,8 +193,7 @@ impl ObligationChecker<'_> {
             _ => return false,
         };
         let Some(exceeds_number) = Condition::less(number, extent) else { return false };
-        let question = self.with_background([path_condition.clone(), exceeds_number], false);
-        self.solver.is_impossible(&question)
+        self.is_impossible([path_condition.clone(), exceeds_number])
     }
 
     /// Returns whether the equality of two extents is an intended requirement on callers. This is so if both extents
@@ -215,17 +215,10 @@ impl ObligationChecker<'_> {
     /// Returns whether two extents may be equal for a reason that the analysis does not see: one depends on a named
     /// constant of unknown value, or both come from the same pointer or function.
     fn may_be_equal_by_definition(&self, left: &Term, right: &Term) -> bool {
-        let [left, right] = [left, right].map(|extent| {
-            let mut variables = Vec::new();
-            collect_variables(extent, &mut variables);
-            variables
-        });
-        let is_reread = |&left_variable: &SymbolicVariable| {
-            right.iter().any(|&right_variable| {
-                right_variable != left_variable
-                    && self.store.variables.info(right_variable).text == self.store.variables.info(left_variable).text
-            })
-        };
+        let (left, right) = (term_variables(left), term_variables(right));
+        let text = |variable: SymbolicVariable| &self.store.variables.info(variable).text;
+        let is_reread =
+            |&first: &SymbolicVariable| right.iter().any(|&second| second != first && text(second) == text(first));
         left.iter().chain(&right).any(|&variable| self.entry_values.may_be_named_constant(variable))
             || left.iter().any(is_reread)
     }
@@ -240,18 +233,14 @@ impl ObligationChecker<'_> {
 
     /// Returns whether an extent results from an unmodelled change of shape.
     fn is_from_unmodelled_change(&self, extent: &Term) -> bool {
-        matches!(
-            self.origin(extent),
-            Some(VariableOrigin::Opaque(_) | VariableOrigin::Data(_) | VariableOrigin::Joined)
-        )
+        use VariableOrigin::{Data, Joined, Opaque};
+        matches!(self.origin(extent), Some(Opaque(_) | Data(_) | Joined))
     }
 
     /// Returns the origin of a term that is a single symbolic variable.
     fn origin(&self, term: &Term) -> Option<&VariableOrigin> {
-        match term.single_term() {
-            Some((Atom::SymbolicVariable(variable), 1)) => Some(&self.store.variables.info(*variable).origin),
-            _ => None,
-        }
+        let (&Atom::SymbolicVariable(variable), 1) = term.single_term()? else { return None };
+        Some(&self.store.variables.info(variable).origin)
     }
 }
 
@@ -263,11 +252,8 @@ fn known_extents(array: &NamedArray) -> impl Iterator<Item = (usize, &Term)> {
 /// Returns whether two extents are each required to equal the same third term, which makes the equality intentional.
 fn are_both_equal_to_another(parts: &[Condition], left: &Term, right: &Term) -> bool {
     let equal_terms = |extent: &Term| -> BTreeSet<Term> {
-        let zeros = parts
-            .iter()
-            .flat_map(Condition::conjuncts)
-            .filter_map(|part| if let Condition::Compare(Relation::Zero, term) = part { Some(&**term) } else { None });
-        let solved = zeros.filter_map(|term| {
+        let solved = parts.iter().flat_map(Condition::conjuncts).filter_map(|part| {
+            let Condition::Compare(Relation::Zero, term) = part else { return None };
             let factor = extent.atoms().next().map(|atom| term.coefficient(atom)).filter(|factor| factor.abs() == 1)?;
             extent.clone().checked_add_multiple(term, -factor)
         });

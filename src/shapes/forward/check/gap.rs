@@ -8,45 +8,38 @@ use camfort_solve::conditions::Satisfiable;
 
 use super::checker::ObligationChecker;
 use super::verdict::Gap;
-use crate::forward::store::{Aspect, VariableOrigin, boolean_variables};
+use crate::forward::store::{Aspect, VariableOrigin, boolean_variables, condition_variables};
 
 impl ObligationChecker<'_> {
     /// Returns a reason to leave the verdict undecided if an unmodelled part of the path condition depends on the same
     /// variables as the obligations in `parts`.
     pub(super) fn gap(&mut self, path_condition: &Condition, parts: &[Condition]) -> Option<Gap> {
-        let mut relevant_variables: Option<BTreeSet<SymbolicVariable>> = None;
+        let mut relevant: Option<BTreeSet<SymbolicVariable>> = None;
         for part in path_condition.conjuncts() {
-            let mut variables = Vec::new();
-            part.collect_variables(&mut variables);
+            let variables = condition_variables(part);
             let dependencies = self.store.dependency_closure(std::slice::from_ref(part));
-            let sources = self.booleans_in(part);
+            let sources = self.store.definition_closure(boolean_variables(part));
             let opaque = sources.iter().copied().find(|&variable| self.store.is_opaque(variable));
             let is_truth = opaque.is_some();
             // An unmodelled number also has inputs.
             let read: Vec<SymbolicVariable> =
                 variables.iter().flat_map(|&variable| self.store.inputs_of(variable)).copied().collect();
             if !is_truth && !read.is_empty() {
-                let relevant_variables = relevant_variables.get_or_insert_with(|| self.store.dependency_closure(parts));
-                if read.iter().any(|variable| relevant_variables.contains(variable)) {
+                let relevant = relevant.get_or_insert_with(|| self.store.dependency_closure(parts));
+                if read.iter().any(|variable| relevant.contains(variable)) {
                     return variables.into_iter().find(|&variable| self.store.is_opaque(variable)).map(Gap::Opaque);
                 }
             }
             if is_truth {
-                let relevant_variables = relevant_variables.get_or_insert_with(|| self.store.dependency_closure(parts));
-                let other_dependencies = dependencies
-                    .iter()
-                    .filter(|&&variable| !self.store.is_opaque(variable) || !sources.contains(&variable));
-                if other_dependencies.into_iter().any(|variable| relevant_variables.contains(variable)) {
+                let relevant = relevant.get_or_insert_with(|| self.store.dependency_closure(parts));
+                let is_other =
+                    |variable: &&SymbolicVariable| !self.store.is_opaque(**variable) || !sources.contains(variable);
+                if dependencies.iter().filter(is_other).any(|variable| relevant.contains(variable)) {
                     return opaque.map(Gap::Opaque);
                 }
             }
         }
         None
-    }
-
-    /// Returns the Boolean variables that occur in a condition or in the definitions of the condition's variables.
-    fn booleans_in(&mut self, condition: &Condition) -> BTreeSet<SymbolicVariable> {
-        self.store.definition_closure(boolean_variables(condition))
     }
 
     /// Returns a reason not to report a required equality of extents: an unmodelled test on the path may already imply
@@ -67,46 +60,38 @@ impl ObligationChecker<'_> {
         };
         let unknown = boolean_variables(path_condition).into_iter().find(|&variable| !is_data_test(variable));
         let gap = self.gap(path_condition, parts).or(unknown.map(Gap::Opaque))?;
-        let relevant_variables = self.store.dependency_closure(parts);
-        let modelled_condition = self.without_related_unknowns(path_condition, &relevant_variables);
+        let relevant = self.store.dependency_closure(parts);
+        let modelled_condition = self.without_related_unknowns(path_condition, &relevant);
         let question = self.store.with_definitions(Condition::all([modelled_condition, equality.not()]));
         (!matches!(self.solver.satisfiable(&question), Satisfiable::Model(_))).then_some(gap)
     }
 
     /// Returns a condition that implies `condition` and contains no unmodelled value that may depend on the variables
-    /// in `relevant_variables`.
-    fn without_related_unknowns(
-        &mut self,
-        condition: &Condition,
-        relevant_variables: &BTreeSet<SymbolicVariable>,
-    ) -> Condition {
+    /// in `relevant`.
+    fn without_related_unknowns(&mut self, condition: &Condition, relevant: &BTreeSet<SymbolicVariable>) -> Condition {
         match condition {
             Condition::All(parts) => {
-                Condition::all(parts.iter().map(|part| self.without_related_unknowns(part, relevant_variables)))
+                Condition::all(parts.iter().map(|part| self.without_related_unknowns(part, relevant)))
             }
             Condition::Any(parts) => {
-                Condition::any(parts.iter().map(|part| self.without_related_unknowns(part, relevant_variables)))
+                Condition::any(parts.iter().map(|part| self.without_related_unknowns(part, relevant)))
             }
             Condition::Logical(..) | Condition::Compare(..) => {
-                let mut variables = Vec::new();
-                condition.collect_variables(&mut variables);
-                let sources = self.store.definition_closure(variables);
+                let sources = self.store.definition_closure(condition_variables(condition));
                 let is_truth = matches!(condition, Condition::Logical(..));
                 let is_dependent = |variable: &SymbolicVariable| {
                     let reads = self.store.inputs_of(*variable);
                     match &self.store.variables.info(*variable).origin {
-                        VariableOrigin::Data(_) => reads.iter().any(|read| relevant_variables.contains(read)),
-                        VariableOrigin::Opaque(_) => {
-                            is_truth || reads.iter().any(|read| relevant_variables.contains(read))
-                        }
+                        VariableOrigin::Data(_) => reads.iter().any(|read| relevant.contains(read)),
+                        VariableOrigin::Opaque(_) => is_truth || reads.iter().any(|read| relevant.contains(read)),
                         VariableOrigin::Entry(entry) => is_truth && entry.aspect != Aspect::Present,
                         VariableOrigin::Element | VariableOrigin::Counter | VariableOrigin::Joined => false,
                     }
                 };
                 let leading: Vec<_> =
                     sources.iter().filter_map(|source| self.exits.call_conditions.get(source)).cloned().collect();
-                let may_depend = sources.iter().any(is_dependent)
-                    || !self.store.dependency_closure(&leading).is_disjoint(relevant_variables);
+                let may_depend =
+                    sources.iter().any(is_dependent) || !self.store.dependency_closure(&leading).is_disjoint(relevant);
                 if may_depend { Condition::False } else { condition.clone() }
             }
             Condition::True | Condition::False => condition.clone(),

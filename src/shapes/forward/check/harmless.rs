@@ -5,7 +5,7 @@ use camfort_math::symbolic::{Condition, constant, variable_term};
 use super::checker::ObligationChecker;
 use super::verdict::{CheckedStatement, Verdict};
 use crate::forward::obligation::{Obligation, Subject, Tolerance};
-use crate::forward::store::{CalleeStops, VariableOrigin, boolean_variables};
+use crate::forward::store::{CalleeStops, VariableOrigin, boolean_variables, condition_variables};
 
 impl ObligationChecker<'_> {
     /// Returns whether a callee certainly accesses elements of a dummy array that lie beyond the end of the actual
@@ -14,14 +14,10 @@ impl ObligationChecker<'_> {
         let Some(Tolerance::UnusedSurplus(fit_condition)) = &obligation.tolerance else { return false };
         let guarded_path = Condition::all([checked.path_condition.clone(), obligation.guard.clone()]);
         let chain = [checked.enclosing_loops.as_slice(), &obligation.regions].concat();
-        let instances = self
-            .store
-            .instances(&chain, &guarded_path, fit_condition, CalleeStops::Possible)
-            .into_iter()
-            .map(|instance| instance.condition);
+        let instances = self.store.instances(&chain, &guarded_path, fit_condition, CalleeStops::Possible);
+        let conditions = instances.into_iter().map(|instance| instance.condition);
         let context = self.store.relevant_conjuncts(&guarded_path, std::slice::from_ref(fit_condition));
-        let question = self.with_background(instances.chain([context, fit_condition.clone()]), false);
-        self.solver.is_impossible(&question)
+        self.is_impossible(conditions.chain([context, fit_condition.clone()]))
     }
 
     /// If the verdict blames an obligation whose violation may be harmless, blames a harmful obligation of the same
@@ -31,11 +27,8 @@ impl ObligationChecker<'_> {
         if checked.obligations[blamed_index].tolerance.is_none() {
             return;
         }
-        let harmful = checked
-            .unproved
-            .iter()
-            .copied()
-            .find(|&index| self.exceeds_tolerance(checked, &checked.obligations[index]));
+        let mut unproved = checked.unproved.iter().copied();
+        let harmful = unproved.find(|&index| self.exceeds_tolerance(checked, &checked.obligations[index]));
         if let Some(harmful) = harmful.filter(|&harmful| harmful != blamed_index) {
             checked.verdict = Verdict::Fails(harmful, None);
         }
@@ -57,8 +50,7 @@ impl ObligationChecker<'_> {
     }
 
     fn needs_size_below_one(&mut self, path_condition: &Condition, guard: &Condition) -> bool {
-        let (mut sizes, truths) = (Vec::new(), boolean_variables(guard));
-        guard.collect_variables(&mut sizes);
+        let (mut sizes, truths) = (condition_variables(guard), boolean_variables(guard));
         sizes.retain(|variable| {
             !truths.contains(variable) && self.store.variables.info(*variable).origin != VariableOrigin::Counter
         });
@@ -66,9 +58,8 @@ impl ObligationChecker<'_> {
             return false;
         }
         let positive = sizes.into_iter().filter_map(|size| Condition::at_most(&constant(1), &variable_term(size)));
-        let context = Condition::all(
-            positive.chain([self.store.relevant_conjuncts(path_condition, std::slice::from_ref(guard))]),
-        );
+        let conjuncts = self.store.relevant_conjuncts(path_condition, std::slice::from_ref(guard));
+        let context = Condition::all(positive.chain([conjuncts]));
         let with_guard = self.with_background([context.clone(), guard.clone()], false);
         let without_guard = self.with_background([context], false);
         self.solver.is_impossible(&with_guard) && !self.solver.is_impossible(&without_guard)

@@ -14,4 +14,4 @@ pub use checker::ObligationChecker;
 pub use counts::VerdictCounts;
 pub use decide::check_statement;
 pub use dump::dump;
-pub use verdict::{CheckedStatement, Equality, Gap, Verdict, all_unproved_have_rule};
+pub use verdict::{CheckedStatement, Equality, Gap, Verdict};

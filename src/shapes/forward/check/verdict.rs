@@ -1,6 +1,5 @@
 //! The verdicts on the obligations of a statement.
 
-use camfort_diagnostics::Rule;
 use camfort_math::symbolic::{Condition, SymbolicVariable, Term, constant, sum};
 use camfort_solve::conditions::Model;
 use camfort_syntax::StatementId;
@@ -93,16 +92,15 @@ impl CheckedStatement {
         }
     }
 
+    pub fn unproved_obligations(&self) -> impl Iterator<Item = &Obligation> {
+        self.unproved.iter().map(|&number| &self.obligations[number])
+    }
+
     /// Counts the subscripts of an array that are not always within its bounds.
     pub fn unproved_subscript_count(&self, name: &str) -> usize {
-        let belongs_to_array = |&&number: &&usize| matches!(&self.obligations[number].subject, Subject::Subscript(subscript) if subscript.array == name);
-        self.unproved.iter().filter(belongs_to_array).count()
+        let subjects = self.unproved_obligations().map(|obligation| &obligation.subject);
+        subjects.filter(|subject| matches!(subject, Subject::Subscript(subscript) if subscript.array == name)).count()
     }
-}
-
-/// Returns whether all unproved obligations of a statement belong to `rule`.
-pub fn all_unproved_have_rule(checked: &CheckedStatement, rule: &'static Rule) -> bool {
-    checked.unproved.iter().all(|&number| checked.obligations[number].rule == rule)
 }
 
 /// The reason why a failure cannot be shown to be certain.

@@ -97,10 +97,8 @@ impl<'t> UnitCode<'t> {
     pub fn associated_with(&self, key: &ArrayKey) -> Vec<ArrayKey> {
         let aliases = self.associations.iter().filter_map(|(name, selector)| {
             if *name == key.symbol {
-                return Some(ArrayKey {
-                    symbol: selector.symbol,
-                    components: [&selector.components[..], &key.components].concat(),
-                });
+                let components = [&selector.components[..], &key.components].concat();
+                return Some(ArrayKey { symbol: selector.symbol, components });
             }
             let overlaps = selector.symbol == key.symbol
                 && selector.components.iter().zip(&key.components).all(|(left, right)| left == right);
@@ -116,13 +114,12 @@ impl<'t> UnitCode<'t> {
     /// associate name, or if each is a pointer or a target.
     pub fn aliases(&self, symbol: SymbolId) -> Vec<ArrayKey> {
         let mut aliases = self.associated_with(&ArrayKey::new(symbol, &[]));
-        let is_seen_twice = |symbol: SymbolId| {
+        let may_alias = |symbol: SymbolId| {
             let variable = self.resolved.symbol(symbol);
             variable.is_pointer || variable.is_target
         };
-        if is_seen_twice(symbol) {
-            let candidates =
-                self.mentioned.symbols().filter(|&candidate| candidate != symbol && is_seen_twice(candidate));
+        if may_alias(symbol) {
+            let candidates = self.mentioned.symbols().filter(|&candidate| candidate != symbol && may_alias(candidate));
             aliases.extend(candidates.map(|alias| ArrayKey::new(alias, &[])));
         }
         aliases

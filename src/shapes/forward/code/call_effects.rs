@@ -45,11 +45,8 @@ impl<'t> UnitCode<'t> {
         }
         let objects = explicit_calls.iter().filter_map(|call| {
             let (_, object) = call.site.reference?.parts.split_last()?;
-            Some(ArrayKey::canonical(
-                self.resolved,
-                canonical_symbol(self.resolved, self.resolved.symbol_at(id, object.first()?.name.name)?),
-                object,
-            ))
+            let symbol = canonical_symbol(self.resolved, self.resolved.symbol_at(id, object.first()?.name.name)?);
+            Some(ArrayKey::canonical(self.resolved, symbol, object))
         });
         let objects: Vec<ArrayKey> =
             objects.filter(|key| self.resolved.symbol(key.symbol).intent != Some(Intent::In)).collect();
@@ -78,10 +75,8 @@ impl<'t> UnitCode<'t> {
         let mut changed = FixedBitSet::with_capacity(shared.len());
         for (index, variable) in shared.iter().enumerate() {
             let in_common = self.resolved.symbol(variable.symbol).in_common;
-            changed.set(
-                index,
-                summarised.may_change(in_common, &variable.root) && variable.name.as_deref().is_none_or(may_reach),
-            );
+            let is_reachable = || variable.name.as_deref().is_none_or(may_reach);
+            changed.set(index, summarised.may_change(in_common, &variable.root) && is_reachable());
         }
         changed
     }
@@ -151,7 +146,7 @@ impl<'t> UnitCode<'t> {
         calls: &[ProcedureCall<'_>],
         unchanged_arguments: &BTreeSet<ArrayKey>,
     ) -> BTreeSet<SymbolId> {
-        let mut reshaped_symbols = BTreeSet::new();
+        let mut reshaped = BTreeSet::new();
         for call in calls {
             let site = call.site;
             let (interface, symbol) = (site.interface, site.symbol);
@@ -178,17 +173,17 @@ impl<'t> UnitCode<'t> {
                     }
                 };
                 if !keeps_shape {
-                    reshaped_symbols.insert(key.symbol);
+                    reshaped.insert(key.symbol);
                 }
             }
         }
         if matches!(self.tree.statements[id].kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_)) {
             for name in camfort_semantics::flow::names_in_text(self.tree, &self.tree.statements[id]) {
-                reshaped_symbols
+                reshaped
                     .extend(self.resolved.symbol_at(id, name).map(|symbol| canonical_symbol(self.resolved, symbol)));
             }
         }
-        reshaped_symbols
+        reshaped
     }
 }
 

@@ -54,9 +54,8 @@ impl<'t> StatementCalls<'t> {
 
     /// Returns the call of the defined operation or assignment whose last operand is `operand`.
     pub fn operation_ending_with(&self, operand: &Expression) -> Option<&ProcedureCall<'t>> {
-        self.operations
-            .iter()
-            .find(|call| call.site.arguments.last().and_then(|argument| argument.expression()) == Some(operand))
+        let mut calls = self.operations.iter();
+        calls.find(|call| call.site.arguments.last().and_then(|argument| argument.expression()) == Some(operand))
     }
 
     /// Returns the possible callees of all calls.

@@ -5,7 +5,7 @@ use camfort_semantics::names::ExpressionContext;
 use camfort_semantics::sums;
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::forms::as_name;
-use camfort_syntax::{StatementId, StatementKind, Tree};
+use camfort_syntax::{Expression, StatementId, StatementKind, Tree};
 
 use super::unit::UnitCode;
 use crate::forward::region::LoopRegion;
@@ -33,11 +33,7 @@ impl UnitCode<'_> {
                 let is_step = || steps_of_variable().any(|&(_, position, _)| position == change_position);
                 let is_unchanged_argument =
                     || self.calls(flow.statements[change_position]).unchanged_arguments.contains(key);
-                symbol == key.symbol
-                    && region.first <= change_position
-                    && change_position <= region.last
-                    && !is_step()
-                    && !is_unchanged_argument()
+                symbol == key.symbol && region.contains(change_position) && !is_step() && !is_unchanged_argument()
             });
             if !is_changed_otherwise && increments.iter().all(|(known_key, _)| known_key != key) {
                 let total = steps_of_variable().try_fold(0_i64, |total, &(.., step)| total.checked_add(step));
@@ -61,10 +57,8 @@ impl UnitCode<'_> {
             return None;
         }
         let context = ExpressionContext { tree: self.tree, resolved: self.resolved, statement: id };
-        let step = sums::increment(value, &|operand| context.integer_constant(operand), &|operand| {
-            as_name(operand) == Some(name)
-        })?;
-        Some((key, step))
+        let is_target = |operand: &Expression| as_name(operand) == Some(name);
+        Some((key, sums::increment(value, &|operand| context.integer_constant(operand), &is_target)?))
     }
 }
 

@@ -28,7 +28,7 @@ impl UnitCode<'_> {
         }
         let changes = &self.flow.effects.changes;
         let first = changes.partition_point(|&(changed_symbol, _)| changed_symbol < symbol);
-        let key = ArrayKey { symbol, components: Vec::new() };
+        let key = ArrayKey::new(symbol, &[]);
         let mut symbol_changes = changes[first..].iter().take_while(|(changed_symbol, _)| *changed_symbol == symbol);
         symbol_changes.any(|&(_, position)| !statement_calls(position).unchanged_arguments.contains(&key))
     }

@@ -8,7 +8,7 @@ use camfort_semantics::flow::{FlowPosition, UnitFlow, canonical_symbol, ends_pro
 use camfort_semantics::names::{BaseType, Resolved, ScopeKind, SymbolId, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::visit::{Access, walk_references};
-use camfort_syntax::{Argument, ExpressionKind, Reference, StatementId, StatementKind, Tree, declarative};
+use camfort_syntax::{Argument, DoControl, ExpressionKind, Reference, StatementId, StatementKind, Tree, declarative};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::called::StatementCalls;
@@ -78,26 +78,18 @@ pub struct SharedVariable {
 impl<'t> UnitCode<'t> {
     /// Collects the variables and the calls of a unit.
     pub fn new(parts: UnitParts<'t>) -> Self {
-        let UnitParts {
-            tree,
-            resolved,
-            flow,
-            declared_arrays: declared,
-            initial_values: initial,
-            callees,
-            dummies,
-            changed_by_internal,
-        } = parts;
+        let UnitParts { tree, resolved, flow, declared_arrays, initial_values, callees, dummies, changed_by_internal } =
+            parts;
         let mut code = UnitCode {
             tree,
             resolved,
             flow,
-            declared_arrays: declared,
+            declared_arrays,
             callees,
             dummies,
             mentioned: MentionedVariables::new(tree, resolved, flow),
             stopping_calls: Vec::new(),
-            initial_values: initial,
+            initial_values,
             changed_by_internal,
             associations: Vec::new(),
             passed_to_undeclared: OnceCell::new(),
@@ -148,12 +140,8 @@ impl<'t> UnitCode<'t> {
                 name: variable_name(self.tree, self.resolved, symbol),
                 root: self.root(symbol),
             };
-            self.mentioned
-                .symbols()
-                .filter(|&symbol| self.is_shared(symbol))
-                .filter(is_variable)
-                .map(variable)
-                .collect()
+            let shared = self.mentioned.symbols().filter(|&symbol| self.is_shared(symbol));
+            shared.filter(is_variable).map(variable).collect()
         })
     }
 
@@ -177,9 +165,8 @@ impl<'t> UnitCode<'t> {
         if let Some(position) = self.dummies.iter().position(|dummy| *dummy == Some(symbol)) {
             return EntryVariable::Dummy(position);
         }
-        self.declared_arrays
-            .global_name(self.tree, self.resolved, symbol)
-            .map_or(EntryVariable::Local, EntryVariable::Global)
+        let name = self.declared_arrays.global_name(self.tree, self.resolved, symbol);
+        name.map_or(EntryVariable::Local, EntryVariable::Global)
     }
 
     /// Returns the symbol of the variable with a program-wide name, if this unit mentions the variable.
@@ -198,11 +185,9 @@ impl<'t> UnitCode<'t> {
 
     /// Returns whether a symbol is a variable or constant that is non-local or may be changed by an internal procedure.
     pub fn is_shared(&self, symbol: SymbolId) -> bool {
+        use SymbolKind::{Function, Generic, Subroutine};
         let variable = self.resolved.symbol(symbol);
-        if matches!(
-            variable.kind,
-            SymbolKind::Function { .. } | SymbolKind::Subroutine { .. } | SymbolKind::Generic { .. }
-        ) {
+        if matches!(variable.kind, Function { .. } | Subroutine { .. } | Generic { .. }) {
             return false;
         }
         let owner = self.resolved.scope_kind(variable.scope);
@@ -253,11 +238,8 @@ impl<'t> UnitCode<'t> {
 
     /// Returns the loop variable of a DO statement.
     pub fn loop_variable(&self, header: StatementId) -> Option<SymbolId> {
-        let StatementKind::Do { control: camfort_syntax::DoControl::Counted { variable, .. }, .. } =
-            &self.tree.statements[header].kind
-        else {
-            return None;
-        };
+        let kind = &self.tree.statements[header].kind;
+        let StatementKind::Do { control: DoControl::Counted { variable, .. }, .. } = kind else { return None };
         let symbol = self.resolved.symbol_at(header, variable.as_name()?.name)?;
         Some(canonical_symbol(self.resolved, symbol))
     }

@@ -12,7 +12,7 @@ use camfort_semantics::values::ArrayKey;
 use super::values::EntryValues;
 use crate::forward::element::ArrayElement;
 use crate::forward::region::LoopRegionId;
-use crate::forward::store::{Aspect, EntryValue, EntryVariable, VariableInfo, VariableOrigin, VariableTable};
+use crate::forward::store::{Aspect, EntryValue, EntryVariable, VariableOrigin, VariableTable};
 
 impl<'t> EntryValues<'t> {
     /// Returns the entry value of a variable if it is a module-level size variable.
@@ -41,8 +41,7 @@ impl<'t> EntryValues<'t> {
         }
         let root = EntryVariable::Global(name.to_owned());
         let origin = VariableOrigin::Entry(EntryValue { root, components: Vec::new(), aspect: Aspect::Value }.into());
-        let text = name.rsplit(':').next().unwrap_or(name).into();
-        let variable = variables.add(VariableInfo { text, region: LoopRegionId::new(0), origin, definition: None });
+        let variable = variables.fresh(name.rsplit(':').next().unwrap_or(name), LoopRegionId::new(0), origin);
         self.applied_facts.variables.insert(name.to_owned(), variable);
         if let Some(fact) = self.applied_facts.program.derived.fact(name) {
             self.define_size(variables, variable, fact, None);
@@ -91,16 +90,11 @@ impl<'t> EntryValues<'t> {
                 Condition::equal(&value, &constant(*initial))?,
                 format!("'{name}' is initialised to {initial} at {origin} and never changed"),
             ),
-            DataFactKind::Range(lower_bound, upper_bound) => {
-                let limits = [
-                    Condition::at_most(&constant(*lower_bound), &value)?,
-                    Condition::at_most(&value, &constant(*upper_bound))?,
-                ];
-                let values = if lower_bound == upper_bound {
-                    lower_bound.to_string()
-                } else {
-                    format!("constants from {lower_bound} to {upper_bound}")
-                };
+            DataFactKind::Range(least, greatest) => {
+                let limits =
+                    [Condition::at_most(&constant(*least), &value)?, Condition::at_most(&value, &constant(*greatest))?];
+                let values =
+                    if least == greatest { least.to_string() } else { format!("constants from {least} to {greatest}") };
                 (Condition::all(limits), format!("'{name}' is only ever set to {values}, as at {origin}"))
             }
             DataFactKind::Relation(sum) => {
@@ -123,12 +117,8 @@ impl<'t> EntryValues<'t> {
         let fact = facts.iter().find(|fact| fact.dimension.is_none() && fact.dummy == self.code.name_of(dummy))?;
         let value = fact.extent.as_constant()?;
         let source = format!("every call passes {value} for '{}', as at {}", fact.dummy, fact.origin);
-        self.applied_facts.add_fact(
-            variables,
-            variable,
-            Condition::equal(&variable_term(variable), &constant(value))?,
-            source,
-        );
+        let condition = Condition::equal(&variable_term(variable), &constant(value))?;
+        self.applied_facts.add_fact(variables, variable, condition, source);
         Some(())
     }
 
@@ -149,12 +139,8 @@ impl<'t> EntryValues<'t> {
             dimension + 1,
             fact.origin
         );
-        self.applied_facts.add_fact(
-            variables,
-            variable,
-            Condition::equal(&variable_term(variable), &maximum(vec![constant(0), extent])?)?,
-            source,
-        );
+        let condition = Condition::equal(&variable_term(variable), &maximum(vec![constant(0), extent])?)?;
+        self.applied_facts.add_fact(variables, variable, condition, source);
         Some(())
     }
 
@@ -180,8 +166,7 @@ impl<'t> EntryValues<'t> {
             let dummy = self.code.resolved.symbol(symbol);
             self.code.tree.names.text(dummy.name) == name && matches!(dummy.kind, SymbolKind::Variable)
         };
-        let array =
-            ArrayKey { symbol: self.code.dummies.iter().flatten().copied().find(is_named)?, components: Vec::new() };
+        let array = ArrayKey::new(self.code.dummies.iter().flatten().copied().find(is_named)?, &[]);
         let Some(subscript) = element else { return self.value(variables, &array) };
         let element = ArrayElement { array, version: None, subscripts: vec![constant(subscript)] };
         let new =
@@ -196,15 +181,10 @@ impl<'t> EntryValues<'t> {
         else {
             return None;
         };
-        let DataFact { kind: DataFactKind::Bounds(bounds), origin } = self.applied_facts.program.derived.fact(&name)?
-        else {
-            return None;
-        };
-        let array = self.code.name_of(key);
-        self.applied_facts
-            .array_sources
-            .entry(array)
-            .or_insert_with_key(|array_name| format!("'{array_name}' is allocated at {origin}"));
+        let DataFact { kind, origin } = self.applied_facts.program.derived.fact(&name)?;
+        let DataFactKind::Bounds(bounds) = kind else { return None };
+        let source = self.applied_facts.array_sources.entry(self.code.name_of(key));
+        source.or_insert_with_key(|array| format!("'{array}' is allocated at {origin}"));
         Some(bounds)
     }
 }

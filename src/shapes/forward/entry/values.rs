@@ -10,7 +10,7 @@ use super::applied::{AppliedFacts, ProgramFacts};
 use crate::forward::code::UnitCode;
 use crate::forward::element::ArrayElement;
 use crate::forward::region::LoopRegionId;
-use crate::forward::store::{Aspect, EntryValue, VariableInfo, VariableOrigin, VariableTable};
+use crate::forward::store::{Aspect, EntryValue, VariableOrigin, VariableTable};
 
 /// The entry values that a unit has used so far. Each is created on first use, with the facts that apply to it.
 pub(crate) struct EntryValues<'t> {
@@ -49,8 +49,7 @@ impl<'t> EntryValues<'t> {
         }
         let names = &self.code.tree.names;
         let components: Vec<String> = key.components.iter().map(|&name| names.text(name).to_owned()).collect();
-        let mut name = names.text(self.code.resolved.symbol(key.symbol).name).to_owned();
-        components.iter().for_each(|component| name += &format!("%{component}"));
+        let name = self.code.name_of(key);
         let text = match aspect {
             Aspect::Value => name,
             Aspect::Extent(dimension) => match self.code.rank_of(key) {
@@ -65,7 +64,7 @@ impl<'t> EntryValues<'t> {
         let variable = module_size.unwrap_or_else(|| {
             let origin =
                 VariableOrigin::Entry(EntryValue { root: self.code.root(key.symbol), components, aspect }.into());
-            variables.add(VariableInfo { text: text.into(), region: LoopRegionId::new(0), origin, definition: None })
+            variables.fresh(text, LoopRegionId::new(0), origin)
         });
         if let Aspect::Extent(_) = aspect
             && let Some(definition) = Condition::at_most(&constant(0), &variable_term(variable))
@@ -92,12 +91,8 @@ impl<'t> EntryValues<'t> {
         if !matches!(declared.kind, SymbolKind::Parameter(None)) || declared.shape.is_some() || is_data {
             return None;
         }
-        let key = ArrayKey { symbol, components: Vec::new() };
-        Some(
-            self.code
-                .initial_value(symbol)
-                .unwrap_or_else(|| variable_term(self.variable(variables, &key, Aspect::Value))),
-        )
+        let key = ArrayKey::new(symbol, &[]);
+        self.code.initial_value(symbol).or_else(|| Some(variable_term(self.variable(variables, &key, Aspect::Value))))
     }
 
     /// Returns whether a symbolic variable is a named constant of unknown value.

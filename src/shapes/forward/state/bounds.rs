@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use camfort_math::symbolic::{Term, constant, difference, maximum, sum};
+use camfort_math::symbolic::{Term, constant, difference, maximum, product, sum};
 use serde::{Deserialize, Serialize};
 
 /// The bounds of one dimension of an array.
@@ -35,6 +35,11 @@ pub fn extent_between(lower: &Term, upper: &Term) -> Option<Term> {
     maximum(vec![constant(0), difference(upper, lower)?.checked_add_constant(1)?])
 }
 
+/// Returns the number of elements of an array with these extents.
+pub fn extent_product(extents: &[Term]) -> Option<Term> {
+    extents.iter().try_fold(constant(1), |count, extent| product(&count, extent))
+}
+
 pub fn from_extent(lower: Term, extent: Term) -> Option<DimensionBounds> {
     let upper = sum(&lower, &extent)?.checked_add_constant(-1)?;
     Some(DimensionBounds { lower, upper: Some(upper), extent: Some(extent) })
@@ -42,7 +47,5 @@ pub fn from_extent(lower: Term, extent: Term) -> Option<DimensionBounds> {
 
 /// Creates dimensions with these extents and lower bounds of 1.
 pub(crate) fn dimensions_of_extents(extents: Vec<Term>) -> Option<Dimensions> {
-    let dimensions: Option<Vec<DimensionBounds>> =
-        extents.into_iter().map(|extent| from_extent(constant(1), extent)).collect();
-    dimensions.map(Rc::from)
+    extents.into_iter().map(|extent| from_extent(constant(1), extent)).collect()
 }

@@ -133,24 +133,24 @@ impl SymbolicUnit<'_> {
         junction: &Junction,
         shapes: &[Option<Dimensions>],
     ) -> Option<Dimensions> {
-        let known_shapes: Vec<&Dimensions> = shapes.iter().map(Option::as_ref).collect::<Option<_>>()?;
-        let rank = known_shapes[0].len();
-        if known_shapes.iter().any(|dimensions| dimensions.len() != rank) {
+        let shapes: Vec<&Dimensions> = shapes.iter().map(Option::as_ref).collect::<Option<_>>()?;
+        let rank = shapes[0].len();
+        if shapes.iter().any(|dimensions| dimensions.len() != rank) {
             return None;
         }
-        if known_shapes.iter().all(|dimensions| *dimensions == known_shapes[0]) {
-            return Some(known_shapes[0].clone());
+        if shapes.iter().all(|dimensions| *dimensions == shapes[0]) {
+            return Some(shapes[0].clone());
         }
         let (name, conditions, region) = (self.code.name_of(key), junction.conditions(), junction.region);
         let mut joined = Vec::with_capacity(rank);
         for index in 0..rank {
-            let lower_bounds = known_shapes.iter().map(|dimensions| dimensions[index].lower.clone()).collect();
+            let lower_bounds = shapes.iter().map(|dimensions| dimensions[index].lower.clone()).collect();
             let lower =
                 self.store.joined_value(|| format!("lbound({name},{})", index + 1), conditions, lower_bounds, region);
             let extents =
-                known_shapes.iter().map(|dimensions| dimensions[index].extent.clone()).collect::<Option<Vec<_>>>()?;
+                shapes.iter().map(|dimensions| dimensions[index].extent.clone()).collect::<Option<Vec<_>>>()?;
             let extent = self.store.joined_value(|| extent_name(&name, index + 1, rank), conditions, extents, region);
-            let is_open = known_shapes.iter().any(|dimensions| dimensions[index].upper.is_none());
+            let is_open = shapes.iter().any(|dimensions| dimensions[index].upper.is_none());
             let bounds = from_extent(lower, extent)?;
             joined.push(if is_open { DimensionBounds { upper: None, ..bounds } } else { bounds });
         }

@@ -11,6 +11,6 @@ mod history;
 mod versions;
 
 pub(super) use bounds::dimensions_of_extents;
-pub use bounds::{DimensionBounds, Dimensions, explicit_dimension, extent_between, from_extent};
+pub use bounds::{DimensionBounds, Dimensions, explicit_dimension, extent_between, extent_product, from_extent};
 pub(super) use history::{Renewal, StateHistory};
 pub use versions::SymbolicState;

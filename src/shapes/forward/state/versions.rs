@@ -55,11 +55,8 @@ impl Versions {
         for number in 0..self.0.len().max(other.0.len()) {
             let (left, right) = (self.0.get(number).unwrap_or(&unchanged), other.0.get(number).unwrap_or(&unchanged));
             if !Rc::ptr_eq(left, right) {
-                keys.extend(
-                    (0..CHUNK_LENGTH)
-                        .filter(|&index| left[index] != right[index])
-                        .map(|index| KeyId::new(number * CHUNK_LENGTH + index)),
-                );
+                let differing = (0..CHUNK_LENGTH).filter(|&index| left[index] != right[index]);
+                keys.extend(differing.map(|index| KeyId::new(number * CHUNK_LENGTH + index)));
             }
         }
         keys

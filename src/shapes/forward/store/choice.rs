@@ -6,7 +6,7 @@ use camfort_math::symbolic::{Condition, Term, collect_variables, variable_term};
 use camfort_source::limits;
 
 use super::definition::{DeferredDefinition, size_of_choice};
-use super::place::{VariableInfo, VariableOrigin};
+use super::place::VariableOrigin;
 use super::table::ValueStore;
 use crate::forward::region::LoopRegionId;
 
@@ -25,9 +25,9 @@ impl BranchConditions {
     /// Creates the branch conditions from the path condition of each incoming path.
     pub fn new<'c>(paths: impl Iterator<Item = &'c Condition> + Clone) -> Self {
         let branches = without_common_conjuncts(paths);
-        let is_modelled = !limits::exceeds!(branches.len(), MAX_DEFINITION)
+        let is_tracked = !limits::exceeds!(branches.len(), MAX_DEFINITION)
             && !limits::exceeds!(size_of_choice(&branches), MAX_DEFINITION);
-        BranchConditions { per_path: branches.into(), is_tracked: is_modelled }
+        BranchConditions { per_path: branches.into(), is_tracked }
     }
 }
 
@@ -43,12 +43,7 @@ impl ValueStore {
         if terms.iter().all(|term| *term == terms[0]) {
             return terms[0].clone();
         }
-        let variable = self.variables.add(VariableInfo {
-            text: name().into(),
-            region,
-            origin: VariableOrigin::Joined,
-            definition: None,
-        });
+        let variable = self.variables.fresh(name(), region, VariableOrigin::Joined);
         if conditions.is_tracked {
             self.deferred_definitions
                 .insert(variable, DeferredDefinition::Join(Rc::clone(&conditions.per_path), terms));

@@ -2,7 +2,7 @@
 
 use camfort_math::symbolic::{Condition, Term, collect_variables, constant, difference, product, sum, variable_term};
 
-use super::place::{VariableInfo, VariableOrigin};
+use super::place::VariableOrigin;
 use super::table::ValueStore;
 use crate::forward::region::{Counter, LoopRegionId};
 
@@ -17,12 +17,7 @@ impl ValueStore {
         upper: Term,
         step: Option<i64>,
     ) -> (Condition, Term) {
-        let variable = self.variables.add(VariableInfo {
-            text: name.as_str().into(),
-            region,
-            origin: VariableOrigin::Counter,
-            definition: None,
-        });
+        let variable = self.variables.fresh(name.as_str(), region, VariableOrigin::Counter);
         let number = variable_term(variable);
         let runs = step.and_then(|step| {
             if step > 0 { Condition::at_most(&lower, &upper) } else { Condition::at_most(&upper, &lower) }
@@ -62,10 +57,8 @@ impl ValueStore {
                 let mut reads = Vec::new();
                 [&lower, &upper].into_iter().for_each(|bound| collect_variables(bound, &mut reads));
                 let origin = VariableOrigin::Opaque(reads.into());
-                let info =
-                    VariableInfo { text: format!("an iteration for {name}").into(), region, origin, definition: None };
-                let iteration_exists = Condition::Logical(self.variables.add(info), true);
-                (iteration_exists, direct(lower.clone(), None, number))
+                let exists = self.variables.fresh(format!("an iteration for {name}"), region, origin);
+                (Condition::Logical(exists, true), direct(lower.clone(), None, number))
             }
         };
         let value = counter.value.clone();
@@ -82,20 +75,13 @@ impl ValueStore {
             return Some(constant(distance.div_euclid(step)));
         }
         let parent = self.regions[region].parent.unwrap_or_default();
-        let variable = self.variables.add(VariableInfo {
-            text: "the last iteration".into(),
-            region: parent,
-            origin: VariableOrigin::Joined,
-            definition: None,
-        });
+        let variable = self.variables.fresh("the last iteration", parent, VariableOrigin::Joined);
         let number = variable_term(variable);
         let (distance, size) = if step > 0 { (distance, step) } else { (distance.checked_mul(-1)?, -step) };
         let covered_distance = product(&number, &constant(size))?;
         let next = covered_distance.clone().checked_add_constant(size)?;
-        self.variables.define(
-            variable,
-            Condition::all([Condition::at_most(&covered_distance, &distance)?, Condition::less(&distance, &next)?]),
-        );
+        let range = [Condition::at_most(&covered_distance, &distance)?, Condition::less(&distance, &next)?];
+        self.variables.define(variable, Condition::all(range));
         Some(number)
     }
 }

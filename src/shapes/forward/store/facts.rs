@@ -5,6 +5,8 @@ use camfort_source::limits;
 use camfort_syntax::StatementId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::place::condition_variables;
+
 /// The maximum number of comparisons in a fact that is added to solver queries.
 const MAX_FACT: usize = 16;
 
@@ -40,8 +42,7 @@ impl Facts {
             return;
         }
         let condition = Condition::implies(&premise, conclusion);
-        let mut variables = Vec::new();
-        condition.collect_variables(&mut variables);
+        let mut variables = condition_variables(&condition);
         variables.sort_unstable();
         variables.dedup();
         variables.iter().for_each(|&variable| self.by_variable.entry(variable).or_default().push(self.facts.len()));

@@ -10,7 +10,7 @@ use camfort_source::limits;
 use smallvec::SmallVec;
 
 use super::definition::{DeferredDefinition, choice_condition};
-use super::place::VariableInfo;
+use super::place::{VariableInfo, condition_variables, term_variables};
 use super::table::ValueStore;
 use crate::forward::region::{
     Iteration, IterationPathCondition, Iterations, LoopRegionId, Replacement, ReplacementId, is_within,
@@ -88,10 +88,8 @@ impl ValueStore {
             self.regions[region].first_values.iter().any(|(variable, _)| condition.mentions(*variable))
         };
         let is_relevant = |split: &usize| counting.contains(&chain[*split]) || changes(chain[*split]);
-        let spoken_of = splits()
-            .filter(is_relevant)
-            .flat_map(|split| self.iteration_combinations(&chain[split..], &counting, stops));
-        let mut combinations: Vec<Iterations> = spoken_of.collect();
+        let combine = |split: usize| self.iteration_combinations(&chain[split..], &counting, stops);
+        let mut combinations: Vec<Iterations> = splits().filter(is_relevant).flat_map(combine).collect();
         if counting.len() == chain.len() {
             return combinations;
         }
@@ -128,8 +126,7 @@ impl ValueStore {
 
     /// Returns the loops whose counters a condition depends on, directly or through the bounds of an inner loop.
     fn loops_depended_on(&self, chain: &[LoopRegionId], condition: &Condition) -> Vec<LoopRegionId> {
-        let mut variables = Vec::new();
-        condition.collect_variables(&mut variables);
+        let mut variables = condition_variables(condition);
         let mut counting = Vec::new();
         for &region in chain.iter().rev() {
             let counters = &self.regions[region].counters;
@@ -165,10 +162,8 @@ impl ValueStore {
             };
             let ends = (0..1 << count).filter(|&last_mask| is_available(last_mask)).map(|last_mask| {
                 let end = Iteration { region, last_value_bits: last_mask, shift: 0 };
-                Iteration {
-                    shift: self.shift_to_running_iteration(end, chain).filter(|_| comes_to_end).unwrap_or(0),
-                    ..end
-                }
+                let shift = self.shift_to_running_iteration(end, chain).filter(|_| comes_to_end).unwrap_or(0);
+                Iteration { shift, ..end }
             });
             let ends: SmallVec<[Iteration; 2]> = ends.collect();
             if let [end] = *ends {
@@ -202,8 +197,7 @@ impl ValueStore {
 
     /// Returns whether a procedure that is called in a loop may end the program.
     pub fn may_stop_in(&self, region: LoopRegionId) -> bool {
-        let loop_region = &self.regions[region];
-        self.stopping_calls.iter().any(|&call| loop_region.first <= call && call <= loop_region.last)
+        self.stopping_calls.iter().any(|&call| self.regions[region].contains(call))
     }
 
     /// Instantiates an obligation for the given iterations. Returns nothing if the instance would constrain only
@@ -235,11 +229,8 @@ impl ValueStore {
             return None;
         }
         let condition = Condition::any([instance_path.not_reached.clone(), required]);
-        (condition != Condition::True).then(|| Instance {
-            iterations,
-            condition,
-            path_condition: instance_path.context.clone(),
-        })
+        let path_condition = instance_path.context.clone();
+        (condition != Condition::True).then_some(Instance { iterations, condition, path_condition })
     }
 
     /// Returns the substitution that gives the loop counters their values in `iterations`, which must not be empty.
@@ -282,11 +273,8 @@ impl ValueStore {
             }
             unreached.push(instantiated_part.not());
         }
-        Some(IterationPathCondition {
-            context: Condition::all(premises),
-            not_reached: Condition::any(unreached),
-            unknown_variables: unknown,
-        })
+        let (context, not_reached) = (Condition::all(premises), Condition::any(unreached));
+        Some(IterationPathCondition { context, not_reached, unknown_variables: unknown })
     }
 
     /// Returns whether a variable has a definition, which may still be deferred.
@@ -299,9 +287,8 @@ impl ValueStore {
             return Some(cached_condition.clone());
         }
         let outermost_loop = self.replacements.all[replacement].iterations[0].region;
-        if !condition.any_variable(&mut |variable| {
-            is_within(&self.regions, self.variables.info(variable).region, outermost_loop)
-        }) {
+        let mut varies = |variable| is_within(&self.regions, self.variables.info(variable).region, outermost_loop);
+        if !condition.any_variable(&mut varies) {
             return Some(condition.clone());
         }
         condition.for_each_variable(|variable| self.extend_replacement(replacement, variable));
@@ -312,9 +299,7 @@ impl ValueStore {
     }
 
     fn replaced_term(&mut self, replacement: ReplacementId, term: &Term) -> Option<Term> {
-        let mut variables = Vec::new();
-        camfort_math::symbolic::collect_variables(term, &mut variables);
-        variables.into_iter().for_each(|variable| self.extend_replacement(replacement, variable));
+        term_variables(term).into_iter().for_each(|variable| self.extend_replacement(replacement, variable));
         let terms = &self.replacements.all[replacement].terms;
         substitute(term, &|variable| terms.get(&variable).cloned())
     }
@@ -328,11 +313,8 @@ impl ValueStore {
             return;
         }
         let is_first = iterations.contains(&Iteration { region: info.region, last_value_bits: 0, shift: 0 });
-        let first = self.regions[info.region]
-            .first_values
-            .iter()
-            .find(|(candidate, _)| is_first && *candidate == variable)
-            .cloned();
+        let mut first_values = self.regions[info.region].first_values.iter();
+        let first = first_values.find(|(candidate, _)| is_first && *candidate == variable).cloned();
         let value = first.and_then(|(_, value)| self.replaced_term(replacement, &value)).unwrap_or_else(|| {
             let info = self.variables.info(variable);
             let region = self.regions[outermost_loop].parent.unwrap_or_default();

@@ -7,7 +7,7 @@ use camfort_source::limits;
 use rustc_hash::{FxBuildHasher, FxHashSet};
 
 use super::facts::Facts;
-use super::place::VariableOrigin;
+use super::place::{VariableOrigin, condition_variables};
 use super::table::ValueStore;
 
 /// The maximum number of facts in one solver query, not counting definitions.
@@ -49,9 +49,7 @@ impl ValueStore {
                 }
             }
         }
-        Condition::all(
-            parts.iter().zip(selection).filter(|(_, is_selected)| *is_selected).map(|(part, _)| part.clone()),
-        )
+        Condition::all(parts.iter().zip(selection).filter(|(_, selected)| *selected).map(|(part, _)| part.clone()))
     }
 
     /// Extends a condition with the definitions of all variables on which it depends, without a size limit.
@@ -131,8 +129,7 @@ impl ValueStore {
 
     /// Returns whether a condition mentions only entry values, loop counters and variables defined from these.
     pub fn depends_only_on_entry(&mut self, condition: &Condition) -> bool {
-        let mut variables = Vec::new();
-        condition.collect_variables(&mut variables);
+        let variables = condition_variables(condition);
         self.definition_closure(variables).into_iter().all(|variable| match self.variables.info(variable).origin {
             VariableOrigin::Entry(_) | VariableOrigin::Counter => true,
             VariableOrigin::Joined => self.definition(variable).is_some(),
@@ -154,9 +151,8 @@ impl ValueStore {
     }
 
     /// Returns the given variables and all variables that occur in their definitions.
-    pub fn definition_closure(&mut self, variables: Vec<SymbolicVariable>) -> BTreeSet<SymbolicVariable> {
+    pub fn definition_closure(&mut self, mut pending: Vec<SymbolicVariable>) -> BTreeSet<SymbolicVariable> {
         let mut visited = BTreeSet::new();
-        let mut pending = variables;
         while let Some(variable) = pending.pop() {
             if visited.insert(variable)
                 && let Some(definition) = self.definition(variable)

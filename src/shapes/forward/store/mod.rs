@@ -17,5 +17,8 @@ pub use definition::boolean_variables;
 pub(super) use facts::{FactOrigin, Facts, Implication};
 pub(super) use instance::CalleeStops;
 pub use instance::Instance;
-pub use place::{Aspect, EntryValue, EntryVariable, VariableInfo, VariableOrigin, VariableTable, unclamped};
+pub use place::{
+    Aspect, EntryValue, EntryVariable, VariableInfo, VariableOrigin, VariableTable, condition_variables,
+    term_variables, unclamped,
+};
 pub use table::ValueStore;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use camfort_math::symbolic::{Atom, Condition, Operation, SymbolicVariable, Term, variable_term};
+use camfort_math::symbolic::{Atom, Condition, Operation, SymbolicVariable, Term, collect_variables, variable_term};
 use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
@@ -118,27 +118,32 @@ impl VariableTable {
 
     /// Records that the value of an unmodelled variable depends on a condition.
     pub fn add_dependence(&mut self, variable: SymbolicVariable, condition: &Condition) {
-        let mut reads = Vec::new();
-        condition.collect_variables(&mut reads);
-        self.add_reads(variable, reads);
+        self.add_reads(variable, condition_variables(condition));
     }
 
-    /// Adds a variable and returns it as a term.
+    /// Adds a variable without a definition.
+    pub fn fresh(
+        &mut self,
+        text: impl Into<Arc<str>>,
+        region: LoopRegionId,
+        origin: VariableOrigin,
+    ) -> SymbolicVariable {
+        self.add(VariableInfo { text: text.into(), region, origin, definition: None })
+    }
+
     pub fn fresh_term(&mut self, text: impl Into<Arc<str>>, region: LoopRegionId, origin: VariableOrigin) -> Term {
-        variable_term(self.add(VariableInfo { text: text.into(), region, origin, definition: None }))
+        variable_term(self.fresh(text, region, origin))
     }
 
     /// Formats a term as Fortran.
     pub fn text(&self, term: &Term) -> String {
         let mut text = String::new();
         for (atom, factor) in term.terms() {
-            let sign = match (text.is_empty(), factor < 0) {
-                (true, false) => "",
-                (true, true) => "-",
-                (false, false) => "+",
-                (false, true) => "-",
-            };
-            text += sign;
+            if factor < 0 {
+                text += "-";
+            } else if !text.is_empty() {
+                text += "+";
+            }
             if factor.abs() != 1 {
                 text += &format!("{}*{}", factor.abs(), self.operand_text(&Term::atom(atom.clone()), false));
             } else {
@@ -178,11 +183,8 @@ impl VariableTable {
         match application.operation {
             Operation::Product => operand_texts(&|factor| self.operand_text(factor, false)).join("*"),
             Operation::Quotient => {
-                format!(
-                    "{}/{}",
-                    self.operand_text(&application.operands[0], false),
-                    self.operand_text(&application.operands[1], true)
-                )
+                let (dividend, divisor) = (&application.operands[0], &application.operands[1]);
+                format!("{}/{}", self.operand_text(dividend, false), self.operand_text(divisor, true))
             }
             Operation::Remainder => call("mod"),
             Operation::Modulo => call("modulo"),
@@ -204,4 +206,18 @@ pub fn unclamped(extent: &Term) -> &Term {
         return size;
     }
     extent
+}
+
+/// Returns the variables of a term, once for each occurrence.
+pub fn term_variables(term: &Term) -> Vec<SymbolicVariable> {
+    let mut variables = Vec::new();
+    collect_variables(term, &mut variables);
+    variables
+}
+
+/// Returns the variables of a condition, once for each occurrence.
+pub fn condition_variables(condition: &Condition) -> Vec<SymbolicVariable> {
+    let mut variables = Vec::new();
+    condition.collect_variables(&mut variables);
+    variables
 }

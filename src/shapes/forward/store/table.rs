@@ -6,7 +6,7 @@ use camfort_source::limits;
 use rustc_hash::FxHashMap;
 
 use super::definition::DeferredDefinition;
-use super::place::{VariableInfo, VariableOrigin, VariableTable};
+use super::place::{VariableOrigin, VariableTable};
 use crate::forward::region::{LoopRegion, LoopRegionId, LoopRegions, Replacements};
 
 /// The symbolic variables of a unit and their definitions. The store does not refer to the unit's syntax.
@@ -29,22 +29,14 @@ const MAX_PARTS: usize = 60;
 impl ValueStore {
     /// Creates a store without variables. `stopping_calls` are the positions of calls that may end the program.
     pub fn new(regions: LoopRegions, stopping_calls: Vec<FlowPosition>) -> Self {
-        let (variables, deferred, replacements, inquired_bounds, ranges) = Default::default();
-        ValueStore {
-            variables,
-            regions,
-            deferred_definitions: deferred,
-            replacements,
-            stopping_calls,
-            inquired_bounds,
-            ranges,
-        }
+        let (variables, deferred_definitions, replacements, inquired_bounds, ranges) = Default::default();
+        ValueStore { variables, regions, deferred_definitions, replacements, stopping_calls, inquired_bounds, ranges }
     }
 
     /// Adds a loop region for a loop within a single statement: FORALL or an implied DO.
     pub fn add_local_region(&mut self, parent: LoopRegionId) -> LoopRegionId {
-        let (first, end) = (FlowPosition::new(1), FlowPosition::new(0));
-        self.regions.push(LoopRegion { parent: Some(parent), first, last: end, ..LoopRegion::default() })
+        let (first, last) = (FlowPosition::new(1), FlowPosition::new(0));
+        self.regions.push(LoopRegion { parent: Some(parent), first, last, ..LoopRegion::default() })
     }
 
     /// Returns the variables from which the value of an unmodelled variable is computed.
@@ -105,8 +97,7 @@ impl ValueStore {
         if !limits::exceeds!(condition.size(), MAX_PARTS) {
             return condition;
         }
-        let info = VariableInfo { text: "a branch".into(), region, origin: VariableOrigin::Joined, definition: None };
-        let variable = self.variables.add(info);
+        let variable = self.variables.fresh("a branch", region, VariableOrigin::Joined);
         let equivalence = Condition::any([
             Condition::all([Condition::Logical(variable, true), condition.clone()]),
             Condition::all([Condition::Logical(variable, false), condition.not()]),
