@@ -58,7 +58,7 @@ pub struct Inputs {
 struct StoredPlans(Vec<(PathBuf, String)>);
 
 impl Inputs {
-    /// Returns the namelist groups of the project. The catalogue is empty unless [`InputOptions::collects_namelists`] is set.
+    /// Returns the project's namelist groups. There are none unless [`InputOptions::collects_namelists`] is set.
     pub fn catalogue(&self) -> &Catalogue {
         &self.catalogue
     }
@@ -85,12 +85,8 @@ impl Analysis for Inputs {
     type Outcome = InputsOutcome;
 
     fn new(options: InputOptions) -> Self {
-        Inputs {
-            options,
-            program: ProgramCalls::default(),
-            catalogue: Catalogue::default(),
-            plans: FxHashMap::default(),
-        }
+        let (program, catalogue, plans) = Default::default();
+        Inputs { options, program, catalogue, plans }
     }
 
     fn prepare(&mut self, collector: &mut Collector<'_, '_>) {
@@ -132,9 +128,7 @@ impl Analysis for Inputs {
         let plans = main_programs.map(|main| {
             let mut program = inline_program(main, &sources);
             thread_statuses(&mut program);
-            let flow = ProgramFlow::new(&program);
-            let needs = flow.conditions_by_read(self.options.approximate);
-            Plan { is_approximate: self.options.approximate, ..build_plan(&main.name, &program, &flow, &needs) }
+            build_plan(&main.name, &ProgramFlow::new(&program), self.options.approximate)
         });
         InputsOutcome { plans: plans.collect() }
     }

@@ -1,9 +1,9 @@
 //! Validates the files that a user names, by combining the checks that apply to each file.
 //!
-//! The [catalogue](super::namelists) checks the names and values of namelist groups. The [plans](super::check_data_files) check
-//! everything else: other records, and namelist groups that are missing. A plan also reads the groups, because later
-//! records depend on their values. A fault that a plan finds in a group is reported only if the program certainly fails
-//! and the catalogue found no error.
+//! The [catalogue](super::namelists) checks the names and values of namelist groups. The
+//! [plans](super::check_data_files) check everything else: other records, and namelist groups that are missing. A plan
+//! also reads the groups, because later records depend on their values. A fault that a plan finds in a group is
+//! reported only if the program certainly fails and the catalogue found no error.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -56,15 +56,8 @@ impl InputFile {
     /// Creates an input file from `text`, which may differ from the contents on disk.
     pub fn with_text(name: Option<&str>, path: PathBuf, text: Arc<str>) -> Self {
         let (bytes, outline) = (Some(text.as_bytes().to_vec()), NamelistOutline::new(text.as_bytes()));
-        InputFile {
-            name: name.map(str::to_owned),
-            path,
-            bytes,
-            text: Some(text),
-            outline,
-            is_large: false,
-            failure: None,
-        }
+        let name = name.map(str::to_owned);
+        InputFile { name, path, bytes, text: Some(text), outline, is_large: false, failure: None }
     }
 
     /// Returns whether the file contains a namelist group.
@@ -236,17 +229,14 @@ fn execute_plan<'p>(
             let Some(&(index, file)) = files.get(round) else { continue };
             let file_faults = faults.iter().filter(|(fault, _)| fault.data_file == position);
             let file_reads = || reads.iter().copied().filter(|read| read.file == file.file);
+            let unreadable = checked.unreadable.iter().find(|(path, _)| *path == file.path);
             outcomes[index].push(PlanOutcome {
                 plan,
                 group_reads: file_reads().filter(|read| group_name(read).is_some()).collect(),
                 has_other_reads: file_reads().any(|read| group_name(read).is_none()),
                 faults: file_faults.map(|(fault, finding)| (DataFault::clone(fault), finding.clone())).collect(),
                 unchecked_from: checked.unchecked.iter().find(|(path, _)| *path == file.path).map(|(_, line)| *line),
-                failure: checked
-                    .unreadable
-                    .iter()
-                    .find(|(path, _)| *path == file.path)
-                    .map(|(_, reason)| reason.clone()),
+                failure: unreadable.map(|(_, reason)| reason.clone()),
             });
         }
     }
@@ -345,12 +335,9 @@ fn merge_violation(
     let Some(value) = values.next() else { return false };
     let index_at = |position: DataPosition| {
         let start = LineColumn { line: position.line, column: position.column };
-        namelist_findings
-            .iter()
-            .position(|candidate| candidate.rule == finding.rule && candidate.location.start == start)
+        namelist_findings.iter().position(|earlier| earlier.rule == finding.rule && earlier.location.start == start)
     };
-    let is_replaced =
-        !fault.is_approximate && values.all(|other_value| other_value == value) && index_at(fault.position).is_none();
+    let is_replaced = !fault.is_approximate && values.all(|other| other == value) && index_at(fault.position).is_none();
     if let Some(index) = index_at(value).filter(|_| is_replaced) {
         namelist_findings[index] = finding.clone();
     }
@@ -370,9 +357,9 @@ fn adds_information(
     let is_in_group = outcome.group_reads.iter().any(|read| read.at == fault.read_site);
     let is_certain = fault.reaction == ErrorReaction::Fails && (!fault.is_approximate || outcome.plan.is_approximate);
     match fault.kind {
-        DataFaultKind::ViolatesCondition(_) => !namelist_findings.iter().any(|earlier_finding| {
-            earlier_finding.rule == finding.rule && earlier_finding.location.start.line == fault.position.line
-        }),
+        DataFaultKind::ViolatesCondition(_) => !namelist_findings
+            .iter()
+            .any(|earlier| earlier.rule == finding.rule && earlier.location.start.line == fault.position.line),
         DataFaultKind::UnreadData => file.first_ungrouped_line(fault.position.line) == Some(fault.position.line),
         _ if !is_in_group => true,
         DataFaultKind::Overflows(.., false) => false,
@@ -380,16 +367,14 @@ fn adds_information(
         DataFaultKind::EndsEarly(..) => {
             let mut assignments = file.outline.groups.iter().flat_map(|group| &group.assignments);
             is_certain
-                && namelist_findings.iter().all(|earlier_finding| earlier_finding.rule != &rules::DATA_ENDS_EARLY)
+                && namelist_findings.iter().all(|earlier| earlier.rule != &rules::DATA_ENDS_EARLY)
                 && assignments.all(|assignment| assignment.unclosed_string.is_none())
         }
         DataFaultKind::InvalidValue(..)
         | DataFaultKind::UnknownName(..)
         | DataFaultKind::Subscript(..)
         | DataFaultKind::Overflows(..) => {
-            is_certain
-                && knows_types
-                && namelist_findings.iter().all(|earlier_finding| earlier_finding.severity < Severity::Error)
+            is_certain && knows_types && namelist_findings.iter().all(|earlier| earlier.severity < Severity::Error)
         }
     }
 }

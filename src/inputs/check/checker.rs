@@ -94,7 +94,7 @@ const MAX_BACKSPACES: usize = 1000;
 /// The maximum number of consecutive iterations that consume no data, in a loop without a trip count.
 const MAX_IDLE_ROUNDS: usize = 1000;
 /// The maximum number of faults that are reported.
-pub(super) const MAX_FACTS: usize = 1000;
+pub(super) const MAX_FAULTS: usize = 1000;
 
 /// Checks data files against a program's reading plan.
 pub fn check_data_files(plan: &Plan, data: &[DataPath]) -> CheckedData {
@@ -128,11 +128,10 @@ pub fn check_data_files(plan: &Plan, data: &[DataPath]) -> CheckedData {
             Err(error) => checked.unreadable.push((data_file.path.clone(), error.to_string())),
         }
     }
-    let cells = Store::new(&plan.variables);
     let mut checker = Checker {
         plan,
         files,
-        store: cells,
+        store: Store::new(&plan.variables),
         sequence_number: 0,
         faults: Vec::new(),
         formats: FxHashMap::default(),
@@ -142,8 +141,7 @@ pub fn check_data_files(plan: &Plan, data: &[DataPath]) -> CheckedData {
         guessed_conditions: Vec::new(),
         is_guessing: false,
     };
-    let end = checker.execute_top_level(&plan.steps);
-    if end && !checker.is_guessing {
+    if checker.execute_top_level(&plan.steps) && !checker.is_guessing {
         checker.report_unread_data();
     }
     for (_, file) in checker.files.iter_mut().flatten() {
@@ -155,7 +153,7 @@ pub fn check_data_files(plan: &Plan, data: &[DataPath]) -> CheckedData {
         }
     }
     checked.faults = checker.faults;
-    checked.faults.sort_by_key(|fact| (fact.data_file, fact.position));
+    checked.faults.sort_by_key(|fault| (fault.data_file, fault.position));
     checked
 }
 
@@ -190,13 +188,8 @@ pub(super) struct Checker<'p, 'd> {
 }
 
 impl<'p> Checker<'p, '_> {
-    pub(super) fn evaluator(&self, counts_broken: bool) -> DataEvaluator<'_> {
-        DataEvaluator {
-            variables: &self.plan.variables,
-            store: &self.store,
-            uses_violating_values: counts_broken,
-            bound_variable: None,
-        }
+    pub(super) fn evaluator(&self, uses_violating_values: bool) -> DataEvaluator<'_> {
+        DataEvaluator { variables: &self.plan.variables, store: &self.store, uses_violating_values, counter: None }
     }
 
     /// Executes the top-level steps of the reading plan. If a step cannot be checked, the values that it would have
@@ -210,8 +203,7 @@ impl<'p> Checker<'p, '_> {
                     self.is_guessing |= self.has_begun_reading() && may_leave(step, 0);
                     self.forget_effects(step);
                 }
-                Continuation::End => return true,
-                Continuation::Exit(_) | Continuation::Cycle(_) => return true,
+                Continuation::End | Continuation::Exit(_) | Continuation::Cycle(_) => return true,
                 Continuation::AbortCheck => {
                     steps[index..].iter().for_each(|step| self.forget_effects(step));
                     return false;
@@ -235,11 +227,8 @@ impl<'p> Checker<'p, '_> {
 
     fn execute_step(&mut self, step: &'p Step) -> Continuation {
         match step {
-            Step::Read(read) => self.execute_read(read),
-            Step::Set(target, value) => {
-                self.assign(target, value);
-                Continuation::Next
-            }
+            Step::Read(read) => return self.execute_read(read),
+            Step::Set(target, value) => self.assign(target, value),
             Step::Allocate(variable, bounds) => {
                 let evaluator = self.evaluator(false);
                 let value = |bound: &DataExpression| {
@@ -247,11 +236,6 @@ impl<'p> Checker<'p, '_> {
                 };
                 let bounds = bounds.iter().map(|[lower, upper]| [value(lower), value(upper)]).collect();
                 self.store.allocate(*variable, bounds);
-                Continuation::Next
-            }
-            Step::Forget(variables) => {
-                variables.iter().for_each(|variable| self.store.forget(*variable));
-                Continuation::Next
             }
             Step::Repeat(repeat) => {
                 self.loop_depth += 1;
@@ -260,45 +244,30 @@ impl<'p> Checker<'p, '_> {
                 let control = self.execute_loop(repeat);
                 self.loop_limits.truncate(outer);
                 self.loop_depth -= 1;
-                control
+                return control;
             }
             Step::Block(steps) => match self.execute_steps(steps) {
-                Continuation::Exit(1) => Continuation::Next,
-                Continuation::Exit(level) => Continuation::Exit(level - 1),
-                Continuation::Cycle(level) => Continuation::Cycle(level.saturating_sub(1)),
-                control @ (Continuation::Next
-                | Continuation::End
-                | Continuation::AbortSequence
-                | Continuation::AbortCheck) => control,
+                Continuation::Exit(1) => {}
+                Continuation::Exit(level) => return Continuation::Exit(level - 1),
+                Continuation::Cycle(level) => return Continuation::Cycle(level.saturating_sub(1)),
+                control => return control,
             },
-            Step::Exit(condition, level) => match self.evaluator(true).evaluate_condition(condition) {
-                Some(true) if *level == 0 => Continuation::End,
-                Some(true) => Continuation::Exit(*level),
-                Some(false) => Continuation::Next,
-                None => Continuation::AbortSequence,
-            },
-            Step::Cycle(condition, level) => match self.evaluator(true).evaluate_condition(condition) {
-                Some(true) => Continuation::Cycle(*level),
-                Some(false) => Continuation::Next,
-                None => Continuation::AbortSequence,
-            },
-            Step::Either(branches) => self.execute_branches(branches),
-            Step::Rewind(file) => {
-                self.rewind(*file);
-                Continuation::Next
-            }
-            Step::Back(file) => {
-                if let Some((_, file)) = &mut self.files[*file] {
-                    file.backspace();
+            Step::Exit(condition, level) | Step::Cycle(condition, level) => {
+                match self.evaluator(true).evaluate_condition(condition) {
+                    Some(true) if matches!(step, Step::Cycle(..)) => return Continuation::Cycle(*level),
+                    Some(true) if *level == 0 => return Continuation::End,
+                    Some(true) => return Continuation::Exit(*level),
+                    Some(false) => {}
+                    None => return Continuation::AbortSequence,
                 }
-                Continuation::Next
             }
-            Step::Move(_) | Step::Reopen(_) => {
-                self.forget_effects(step);
-                Continuation::Next
-            }
-            Step::Lost(_) => Continuation::AbortCheck,
+            Step::Either(branches) => return self.execute_branches(branches),
+            Step::Rewind(file) => self.rewind(*file),
+            Step::Back(file) => self.files[*file].iter_mut().for_each(|(_, file)| file.backspace()),
+            Step::Forget(_) | Step::Move(_) | Step::Reopen(_) => self.forget_effects(step),
+            Step::Lost(_) => return Continuation::AbortCheck,
         }
+        Continuation::Next
     }
 
     fn rewind(&mut self, file: usize) {
@@ -390,10 +359,8 @@ impl<'p> Checker<'p, '_> {
         let (mut most_lines, mut idle_rounds) = (0, 0);
         loop {
             if let Some((count, lower, rounds)) = rounds {
-                let value = lower + round * i128::from(count.step);
-                if let Some(cell) = self.store.cell_mut(count.variable, 0) {
-                    *cell = Cell { value: Some(Value::Integer(value)), ..Default::default() };
-                }
+                let value = Some(Value::Integer(lower + round * i128::from(count.step)));
+                self.store.set(count.variable, Some(0), Cell { value, ..Cell::default() });
                 if round >= rounds {
                     return Continuation::Next;
                 }
@@ -405,9 +372,7 @@ impl<'p> Checker<'p, '_> {
                 Continuation::Exit(1) => return Continuation::Next,
                 Continuation::Exit(level) => return Continuation::Exit(level - 1),
                 Continuation::Cycle(level) => return Continuation::Cycle(level - 1),
-                control @ (Continuation::End | Continuation::AbortSequence | Continuation::AbortCheck) => {
-                    return control;
-                }
+                control => return control,
             }
             // An uncounted repetition never ends if it reads nothing new.
             if rounds.is_none() {
@@ -427,12 +392,8 @@ impl<'p> Checker<'p, '_> {
             Step::Read(read) => {
                 self.forget_position(read.file);
                 self.forget_items(read);
-                read.then.iter().for_each(|step| self.forget_effects(step));
-                for handler in [&read.end, &read.error].into_iter().flatten() {
-                    if let Some(steps) = handler.steps() {
-                        steps.iter().for_each(|step| self.forget_effects(step));
-                    }
-                }
+                let handlers = [&read.end, &read.error].into_iter().flatten().filter_map(|handler| handler.steps());
+                read.then.iter().chain(handlers.flatten()).for_each(|step| self.forget_effects(step));
             }
             Step::Set(target, _) => base_variable(target).iter().for_each(|variable| self.store.forget(*variable)),
             Step::Allocate(variable, _) => self.store.forget(*variable),
@@ -469,12 +430,12 @@ impl<'p> Checker<'p, '_> {
     }
 
     pub(super) fn forget_items(&mut self, read: &'p ReadStep) {
-        fn forget_item(item: &PlanItem, cells: &mut Store) {
+        fn forget_item(item: &PlanItem, store: &mut Store) {
             match item {
-                PlanItem::Value(target, _) => base_variable(target).iter().for_each(|variable| cells.forget(*variable)),
+                PlanItem::Value(target, _) => base_variable(target).iter().for_each(|variable| store.forget(*variable)),
                 PlanItem::Loop(variable, .., items) => {
-                    cells.forget(*variable);
-                    items.iter().for_each(|item| forget_item(item, cells));
+                    store.forget(*variable);
+                    items.iter().for_each(|item| forget_item(item, store));
                 }
                 PlanItem::Unknown(_) => {}
             }
@@ -493,30 +454,23 @@ impl<'p> Checker<'p, '_> {
             DataExpression::Variable(_) if declaration.bounds.is_empty() => Some(vec![0]),
             _ => self.evaluator(false).element_indices(target),
         };
-        let Some(numbers) = numbers.filter(|_| !declaration.is_opaque) else {
-            self.store.forget(variable);
-            return;
-        };
+        let Some(numbers) = numbers.filter(|_| !declaration.is_opaque) else { return self.store.forget(variable) };
         for (index, number) in numbers.into_iter().enumerate() {
             let value = match &data {
                 Data::Scalar(value) => value.as_ref(),
                 Data::Array(values) => values.get(index).and_then(Option::as_ref),
             };
             let value = value.and_then(|value| assigned_value(value, declaration.data_type?));
-            if let Some(cell) = self.store.cell_mut(variable, number) {
-                *cell = Cell { value, ..Default::default() };
-            }
+            self.store.set(variable, Some(number), Cell { value, ..Cell::default() });
         }
     }
 
     /// Reports unread data at the end of the files.
     fn report_unread_data(&mut self) {
-        for index in 0..self.files.len() {
-            let Some((data, file)) = &mut self.files[index] else { continue };
+        for (data, file) in self.files.iter_mut().flatten() {
             if file.is_position_unknown || file.has_reached_end {
                 continue;
             }
-            let data = *data;
             let mut start = file.cursor.position();
             while let Some(byte) = file.cursor.peek() {
                 if byte == b'\n' {
@@ -526,16 +480,16 @@ impl<'p> Checker<'p, '_> {
                     file.cursor.advance();
                 } else {
                     let read = PlanSite { source: 0, line: 0 };
-                    self.faults.push(DataFault::new(read, data, start, String::new(), DataFaultKind::UnreadData));
+                    self.faults.push(DataFault::new(read, *data, start, String::new(), DataFaultKind::UnreadData));
                     break;
                 }
             }
         }
     }
 
-    pub(super) fn add_fault(&mut self, fact: DataFault) {
-        if !limits::reached!(MAX_FACTS, self.faults.len() >= MAX_FACTS) {
-            self.faults.push(DataFault { is_approximate: fact.is_approximate || self.is_guessing, ..fact });
+    pub(super) fn add_fault(&mut self, fault: DataFault) {
+        if !limits::reached!(MAX_FAULTS, self.faults.len() >= MAX_FAULTS) {
+            self.faults.push(DataFault { is_approximate: fault.is_approximate || self.is_guessing, ..fault });
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Checks the values that a READ has stored against the conditions in the reading plan, and checks the READ's items
 //! against their array bounds.
 
-use super::checker::{Checker, MAX_FACTS};
+use super::checker::{Checker, MAX_FAULTS};
 use super::facts::{DataFault, DataFaultKind};
 use crate::data::{DataPosition, Scanned};
 use crate::evaluate::{ReadOrigin, scan_text};
@@ -13,7 +13,7 @@ impl<'p> Checker<'p, '_> {
     pub(super) fn check_conditions(&mut self, read: &'p ReadStep) {
         for requirement in &read.needs {
             // Several elements of an array may violate a condition, and each is reported.
-            for _ in 0..if requirement.is_approximate { 1 } else { MAX_FACTS } {
+            for _ in 0..if requirement.is_approximate { 1 } else { MAX_FAULTS } {
                 let evaluator = self.evaluator(false);
                 if evaluator.evaluate_condition(&requirement.condition) != Some(false) {
                     break;
@@ -22,13 +22,8 @@ impl<'p> Checker<'p, '_> {
                 let in_string = self.item_in_string(&requirement.condition, origin);
                 let value_text = self.blame_value(&requirement.condition, origin, requirement.is_approximate);
                 let (position, value_text, fault) = in_string.unwrap_or((origin.position, value_text, None));
-                let kind = fault.unwrap_or_else(|| {
-                    DataFaultKind::ViolatesCondition(expression_text(
-                        &requirement.condition,
-                        &self.plan.variables,
-                        true,
-                    ))
-                });
+                let text = || expression_text(&requirement.condition, &self.plan.variables, true);
+                let kind = fault.unwrap_or_else(|| DataFaultKind::ViolatesCondition(text()));
                 let fault = DataFault::new(read.at, origin.file as usize, position, value_text, kind);
                 self.add_fault(DataFault {
                     failure: Some(requirement.failure.clone()),
@@ -117,13 +112,8 @@ impl<'p> Checker<'p, '_> {
         let message = format!("a subscript of '{}' is out of bounds", plan.variables[array.index()].name);
         let kind =
             DataFaultKind::ViolatesCondition(format!("{} <= {upper}", expression_text(cause, &plan.variables, true)));
-        let fault = DataFault::new(
-            read.at,
-            origin.file as usize,
-            origin.position,
-            self.blame_value(cause, origin, false),
-            kind,
-        );
+        let value_text = self.blame_value(cause, origin, false);
+        let fault = DataFault::new(read.at, origin.file as usize, origin.position, value_text, kind);
         self.add_fault(DataFault { failure: Some(FailurePoint { at: read.at, message }), ..fault });
     }
 }

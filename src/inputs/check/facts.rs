@@ -141,12 +141,8 @@ impl DataFaultKind {
         let name = |index: usize| variables[index].name.clone();
         let (position, text, kind) = match event {
             NamelistEvent::Value(element, Scanned::Invalid(fault)) => {
-                let kind = DataFaultKind::from_value_fault(
-                    fault,
-                    name(element.variable),
-                    variables[element.variable].data_type,
-                );
-                (&fault.position, &fault.text, kind)
+                let NamelistVariable { name, data_type, .. } = &variables[element.variable];
+                (&fault.position, &fault.text, DataFaultKind::from_value_fault(fault, name.clone(), *data_type))
             }
             NamelistEvent::Value(..) | NamelistEvent::Ignored(..) => return None,
             NamelistEvent::UnknownName(position, text) => {
@@ -170,11 +166,11 @@ impl DataFaultKind {
     }
 }
 
-/// Returns the name in `names` that is most similar to `unknown_name`, ignoring case. Returns `None` if no name is similar
+/// Returns the name in `names` that is most similar to `unknown`, ignoring case. Returns `None` if no name is similar
 /// enough to be the intended name.
-pub(crate) fn nearest_name<'n>(unknown_name: &str, names: &mut dyn Iterator<Item = &'n str>) -> Option<&'n str> {
-    let unknown_name = unknown_name.to_ascii_lowercase();
+pub(crate) fn nearest_name<'n>(unknown: &str, names: &mut dyn Iterator<Item = &'n str>) -> Option<&'n str> {
+    let unknown = unknown.to_ascii_lowercase();
     let (distance, name) =
-        names.map(|name| (strsim::damerau_levenshtein(&unknown_name, &name.to_ascii_lowercase()), name)).min()?;
-    (distance <= unknown_name.len().max(name.len()).div_ceil(3)).then_some(name)
+        names.map(|name| (strsim::damerau_levenshtein(&unknown, &name.to_ascii_lowercase()), name)).min()?;
+    (distance <= unknown.len().max(name.len()).div_ceil(3)).then_some(name)
 }

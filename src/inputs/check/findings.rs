@@ -10,8 +10,8 @@ use crate::reasons::InputReason;
 use crate::rules;
 
 /// Converts the faults in data files to findings.
-pub fn findings(plan: &Plan, data: &[DataPath], facts: &[DataFault]) -> Vec<Finding> {
-    facts.iter().filter_map(|fact| Some(finding(plan, data.get(fact.data_file)?, fact))).collect()
+pub fn findings(plan: &Plan, data: &[DataPath], faults: &[DataFault]) -> Vec<Finding> {
+    faults.iter().filter_map(|fault| Some(finding(plan, data.get(fault.data_file)?, fault))).collect()
 }
 
 /// Returns the rule and the message for a fault. `text` is the text at the fault.
@@ -59,39 +59,38 @@ pub(crate) fn fault_message(kind: &DataFaultKind, text: &str) -> (&'static Rule,
     }
 }
 
-fn finding(plan: &Plan, data: &DataPath, fact: &DataFault) -> Finding {
-    let text = &fact.text;
-    let (rule, message) = fault_message(&fact.kind, text);
-    let start = LineColumn { line: fact.position.line, column: fact.position.column };
+fn finding(plan: &Plan, data: &DataPath, fault: &DataFault) -> Finding {
+    let text = &fault.text;
+    let (rule, message) = fault_message(&fault.kind, text);
+    let start = LineColumn { line: fault.position.line, column: fault.position.column };
     let length = u32::try_from(text.len()).unwrap_or(u32::MAX);
     let end = LineColumn { line: start.line, column: start.column.saturating_add(length) };
     let mut finding = Finding::new(rule, Location { path: data.path.clone(), start, end }, message);
-    fact.kind.subject().into_iter().for_each(|name| finding.add_subject(name));
-    if let DataFaultKind::UnknownName(_, Some(nearest)) = &fact.kind {
+    fault.kind.subject().into_iter().for_each(|name| finding.add_subject(name));
+    if let DataFaultKind::UnknownName(_, Some(nearest)) = &fault.kind {
         finding.add_remark(format!("Did you mean '{nearest}'?"));
     }
-    if let Some(failure) = &fact.failure {
-        finding.add_remark(failure_text(plan, failure, fact.read_site));
+    if let Some(failure) = &fault.failure {
+        finding.add_remark(failure_text(plan, failure, fault.read_site));
     }
-    if fact.is_approximate {
+    if fault.is_approximate {
         finding.lower_severity(InputReason::UncertainPath);
     }
-    match fact.reaction {
+    match fault.reaction {
         ErrorReaction::Ends => finding.lower_severity(InputReason::HandlerEnds),
         ErrorReaction::MayFail => finding.lower_severity(InputReason::HandlerMayContinue),
         ErrorReaction::Continues => finding.lower_severity(InputReason::HandlerContinues),
-        ErrorReaction::Fails if matches!(fact.kind, DataFaultKind::Overflows(.., false)) => {
+        ErrorReaction::Fails if matches!(fault.kind, DataFaultKind::Overflows(.., false)) => {
             finding.lower_severity(InputReason::SilentOverflow)
         }
         ErrorReaction::Fails => {}
     }
-    if fact.read_site.line > 0 {
-        finding.add_record("read", &site_text(plan, fact.read_site));
+    if fault.read_site.line > 0 {
+        finding.add_record("read", &site_text(plan, fault.read_site));
     }
     finding
 }
 
-/// Quotes a value for a message.
 fn quoted(text: &str) -> String {
     if text.starts_with('\'') { text.to_owned() } else { format!("'{text}'") }
 }

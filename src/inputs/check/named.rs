@@ -28,13 +28,12 @@ pub fn split_argument(typed: &str) -> (Option<&str>, &str) {
 /// candidates to that unit or file name. The result is the candidate with the same file name as `path`, or else the
 /// only candidate.
 pub fn data_path(plan: &Plan, name: Option<&str>, path: PathBuf) -> Option<DataPath> {
-    let files = named_files(plan);
-    let is_named = |file: &&NamedFile<'_>| match name {
-        Some(name) => file.1 == name || file.2 == name || plan.files[file.0].expression.as_deref() == Some(name),
-        None => true,
+    let has_name = |file: &NamedFile<'_>, name: &str| {
+        file.1 == name || file.2 == name || plan.files[file.0].expression.as_deref() == Some(name)
     };
     let has_same_file_name = |file: &&NamedFile<'_>| Path::new(file.2).file_name() == path.file_name();
-    let candidates: Vec<NamedFile<'_>> = files.iter().filter(is_named).copied().collect();
+    let mut candidates = named_files(plan);
+    candidates.retain(|file| name.is_none_or(|name| has_name(file, name)));
     let exact_matches: Vec<usize> = candidates.iter().filter(has_same_file_name).map(|candidate| candidate.0).collect();
     let file = match (exact_matches.as_slice(), candidates.as_slice()) {
         ([file], _) | (_, [(file, ..)]) => *file,

@@ -35,11 +35,11 @@ impl<'p> Checker<'p, '_> {
         }
         (file.is_used, file.was_ever_read, file.is_after_record) = (true, true, false);
         let first_line = file.cursor.position().line;
-        let ended = match &read.form {
+        let outcome = match &read.form {
             PlannedForm::Namelist(group, variables) => self.read_namelist(read, group, variables),
             PlannedForm::List | PlannedForm::Format(_) | PlannedForm::Other(_) => self.read_items(read),
         };
-        match ended {
+        match outcome {
             ReadOutcome::Completed => {
                 if let (PlannedForm::List | PlannedForm::Format(_), Some((_, file))) =
                     (&read.form, &mut self.files[read.file])
@@ -75,15 +75,12 @@ impl<'p> Checker<'p, '_> {
 
     /// Describes the first thing that a READ expects, for a message: `'nx'`, `the namelist group 'grid'` or `a record`.
     fn describe_expected(&self, read: &ReadStep) -> String {
+        let quoted = |reference| format!("'{}'", expression_text(reference, &self.plan.variables, true));
         match (&read.form, read.items.first()) {
             (PlannedForm::Namelist(group, _), _) => format!("the namelist group '{group}'"),
-            (_, Some(PlanItem::Value(reference, _))) => {
-                format!("'{}'", expression_text(reference, &self.plan.variables, true))
-            }
+            (_, Some(PlanItem::Value(reference, _))) => quoted(reference),
             (_, Some(PlanItem::Loop(.., items))) => match items.first() {
-                Some(PlanItem::Value(reference, _)) => {
-                    format!("'{}'", expression_text(reference, &self.plan.variables, true))
-                }
+                Some(PlanItem::Value(reference, _)) => quoted(reference),
                 _ => "a value".to_owned(),
             },
             _ => "a record".to_owned(),
@@ -111,14 +108,10 @@ impl<'p> Checker<'p, '_> {
             }
         }
         let Some((_, file)) = &mut self.files[read.file] else { return ReadOutcome::Unknown };
-        let has_record = match &read.form {
-            PlannedForm::Format(_) => match &self.format {
-                Some(steps) => file.formatted_reader.finish(&mut file.cursor, steps),
-                None => false,
-            },
-            PlannedForm::List | PlannedForm::Namelist(..) | PlannedForm::Other(_) => {
-                file.list_reader.finish(&mut file.cursor)
-            }
+        let has_record = match (&read.form, &self.format) {
+            (PlannedForm::Format(_), Some(steps)) => file.formatted_reader.finish(&mut file.cursor, steps),
+            (PlannedForm::Format(_), None) => false,
+            _ => file.list_reader.finish(&mut file.cursor),
         };
         if has_record { ReadOutcome::Completed } else { ReadOutcome::EndOfFile }
     }
@@ -131,17 +124,14 @@ impl<'p> Checker<'p, '_> {
                 let declared = variable.map(|variable| &self.plan.variables[variable.index()]);
                 let is_opaque = declared.is_none_or(|declaration| declaration.is_opaque);
                 let is_scalar = declared.is_some_and(|declaration| declaration.bounds.is_empty());
+                let target = |number| (variable.filter(|_| !is_opaque), number, *data_type);
                 match reference {
                     DataExpression::Variable(_) if is_scalar => {
-                        return self.read_value(
-                            read,
-                            (variable.filter(|_| !is_opaque), Some(0), *data_type),
-                            reference,
-                        );
+                        return self.read_value(read, target(Some(0)), reference);
                     }
                     DataExpression::Element(array, subscripts) => {
                         let number = self.evaluator(false).element_index(*array, subscripts);
-                        return self.read_value(read, (variable.filter(|_| !is_opaque), number, *data_type), reference);
+                        return self.read_value(read, target(number), reference);
                     }
                     DataExpression::Substring(..) => {
                         variable.iter().for_each(|variable| self.store.forget(*variable));
@@ -153,8 +143,7 @@ impl<'p> Checker<'p, '_> {
                     return ReadOutcome::Unknown;
                 };
                 for number in numbers {
-                    match self.read_value(read, (variable.filter(|_| !is_opaque), Some(number), *data_type), reference)
-                    {
+                    match self.read_value(read, target(Some(number)), reference) {
                         ReadOutcome::Completed => {}
                         outcome => return outcome,
                     }
@@ -163,12 +152,8 @@ impl<'p> Checker<'p, '_> {
             }
             PlanItem::Loop(variable, lower, limit, step, items) => {
                 let evaluator = self.evaluator(false);
-                let bounds = (
-                    evaluator.evaluate_integer(lower),
-                    evaluator.evaluate_integer(limit),
-                    evaluator.evaluate_integer(step),
-                );
-                let (Some(lower), Some(upper), Some(step)) = bounds else { return ReadOutcome::Unknown };
+                let bounds = [lower, limit, step].map(|bound| evaluator.evaluate_integer(bound));
+                let [Some(lower), Some(upper), Some(step)] = bounds else { return ReadOutcome::Unknown };
                 let Some(count) = trip_count(lower, upper, step) else { return ReadOutcome::Unknown };
                 for round in 0..count {
                     if let Some(cell) = self.store.cell_mut(*variable, 0) {
@@ -177,10 +162,10 @@ impl<'p> Checker<'p, '_> {
                     }
                     for item in items {
                         self.loop_limits.push((*variable, limit));
-                        let ended = self.read_item(read, item);
+                        let outcome = self.read_item(read, item);
                         self.loop_limits.pop();
-                        if ended != ReadOutcome::Completed {
-                            return ended;
+                        if outcome != ReadOutcome::Completed {
+                            return outcome;
                         }
                     }
                 }
@@ -194,7 +179,7 @@ impl<'p> Checker<'p, '_> {
     }
 
     fn read_value(&mut self, read: &'p ReadStep, target: ReadTarget, reference: &DataExpression) -> ReadOutcome {
-        let (variable, number, data_type) = target;
+        let (.., data_type) = target;
         // A format treats the two parts of a complex number as separate items.
         let (part, count) = match (&read.form, data_type) {
             (PlannedForm::Format(_), DataType::Complex(kind)) => (DataType::Real(kind), 2),
@@ -203,14 +188,10 @@ impl<'p> Checker<'p, '_> {
         for _ in 0..count {
             let Some((data, file)) = &mut self.files[read.file] else { return ReadOutcome::Unknown };
             let data = *data;
-            let scanned = match &read.form {
-                PlannedForm::Format(_) => match &self.format {
-                    Some(steps) => file.formatted_reader.read_item(&mut file.cursor, steps, part),
-                    None => return ReadOutcome::Unknown,
-                },
-                PlannedForm::List | PlannedForm::Namelist(..) | PlannedForm::Other(_) => {
-                    file.list_reader.read_item(&mut file.cursor, part)
-                }
+            let scanned = match (&read.form, &self.format) {
+                (PlannedForm::Format(_), Some(steps)) => file.formatted_reader.read_item(&mut file.cursor, steps, part),
+                (PlannedForm::Format(_), None) => return ReadOutcome::Unknown,
+                _ => file.list_reader.read_item(&mut file.cursor, part),
             };
             match scanned {
                 Scanned::EndOfFile => return ReadOutcome::EndOfFile,
@@ -219,23 +200,16 @@ impl<'p> Checker<'p, '_> {
                         return ReadOutcome::Failed;
                     }
                 }
-                scanned if count == 1 => self.store_value(read, data, variable, number, scanned, data_type),
-                _ => self.store_value(read, data, variable, number, Scanned::Value(unknown_field()), data_type),
+                scanned if count == 1 => self.store_value(read, data, target, scanned),
+                _ => self.store_value(read, data, target, Scanned::Value(unknown_field())),
             }
         }
         ReadOutcome::Completed
     }
 
     /// Stores an input value in the variable or array element that the READ names.
-    fn store_value(
-        &mut self,
-        read: &ReadStep,
-        data: usize,
-        variable: Option<DataVariableId>,
-        number: Option<usize>,
-        scanned: Scanned,
-        data_type: DataType,
-    ) {
+    fn store_value(&mut self, read: &ReadStep, data: usize, target: ReadTarget, scanned: Scanned) {
+        let (variable, number, data_type) = target;
         let Scanned::Value(Field { value, position, loss }) = scanned else { return };
         self.sequence_number += 1;
         if loss.is_some() {
@@ -287,22 +261,16 @@ impl<'p> Checker<'p, '_> {
         let comma = read.decimal_comma.unwrap_or(file.decimal_comma);
         let mut events = Vec::new();
         let on_event = &mut |event| events.push(event);
-        let GroupRead { end, io_condition: failure } =
-            read_group(&mut file.cursor, group, &descriptions, comma, on_event);
-        let handler = if failure == Some(IoCondition::EndOfFile) { &read.end } else { &read.error };
+        let GroupRead { end, io_condition } = read_group(&mut file.cursor, group, &descriptions, comma, on_event);
+        let handler = if io_condition == Some(IoCondition::EndOfFile) { &read.end } else { &read.error };
         let is_caught = matches!(handler, Some(Caught::Steps(_) | Caught::Perhaps(_)));
         let base = self.sequence_number;
         for event in events {
             if let Some((position, text, kind)) = DataFaultKind::from_event(&event, group, &descriptions) {
                 self.add_fault(DataFault::new(read.at, data, position, text, kind).handled_by(handler.as_ref()));
             }
-            let NamelistEvent::Value(
-                NamelistElement { variable: index, element_index: number, substring },
-                mut scanned,
-            ) = event
-            else {
-                continue;
-            };
+            let NamelistEvent::Value(element, mut scanned) = event else { continue };
+            let NamelistElement { variable: index, element_index: number, substring } = element;
             let variable = variables[index].variable;
             if let Scanned::Invalid(_) = scanned {
                 self.store.set(variable, number, Cell::default());
@@ -317,12 +285,12 @@ impl<'p> Checker<'p, '_> {
                 let old = old.and_then(|cell| cell.value.as_ref());
                 field.value = with_substring(old, descriptions[index].data_type, part, field.value.as_ref());
             }
-            self.store_value(read, data, variable, number, scanned, descriptions[index].data_type);
+            self.store_value(read, data, (variable, number, descriptions[index].data_type), scanned);
         }
         self.sequence_number = base + ((variables.len() as u64 + 1) << GROUP_BITS);
         match end {
-            _ if failure == Some(IoCondition::EndOfFile) && is_caught => ReadOutcome::EndOfFile,
-            _ if failure == Some(IoCondition::Error) && is_caught => ReadOutcome::Failed,
+            _ if io_condition == Some(IoCondition::EndOfFile) && is_caught => ReadOutcome::EndOfFile,
+            _ if io_condition == Some(IoCondition::Error) && is_caught => ReadOutcome::Failed,
             GroupEnd::Complete => ReadOutcome::Completed,
             GroupEnd::Missing | GroupEnd::Unclosed => ReadOutcome::EndOfFile,
         }

@@ -65,6 +65,13 @@ pub struct CodeVariable {
     pub module_file: Option<Box<str>>,
 }
 
+impl CodeVariable {
+    /// Returns whether this is the dummy argument at `position`, and not one of its components.
+    pub(crate) fn is_whole_dummy(&self, position: usize) -> bool {
+        self.owner == Owner::Dummy(position) && self.path.is_empty()
+    }
+}
+
 /// The procedures and main programs of a file.
 #[derive(Clone, Debug, Default)]
 pub struct FileCode {

@@ -6,23 +6,16 @@ use crate::expression::{DataExpression, DataType, DataVariable, DataVariableId};
 /// Returns whether two declarations agree in type and rank, and put each array element at the same position in array
 /// element order.
 pub(crate) fn has_same_layout(left: &DataVariable, right: &DataVariable) -> bool {
-    let are_bounds_compatible = |left_bound: Option<i64>, right_bound: Option<i64>| {
-        left_bound == right_bound || left_bound.is_none() || right_bound.is_none()
-    };
-    let types = match (left.data_type, right.data_type) {
+    let has_same_type = match (left.data_type, right.data_type) {
         (Some(DataType::Character(None)), Some(DataType::Character(_)))
         | (Some(DataType::Character(_)), Some(DataType::Character(None))) => true,
         (left_type, right_type) => left_type == right_type,
     };
-    types
-        && left.bounds.len() == right.bounds.len()
-        && left.bounds.iter().zip(&right.bounds).all(|(left_bounds, right_bounds)| left_bounds[0] == right_bounds[0])
-        && (left.bounds.len() < 2
-            || left
-                .bounds
-                .iter()
-                .zip(&right.bounds)
-                .all(|(left_bounds, right_bounds)| are_bounds_compatible(left_bounds[1], right_bounds[1])))
+    let rank = left.bounds.len();
+    let are_compatible = |(left, right): (&[Option<i64>; 2], &[Option<i64>; 2])| {
+        left[0] == right[0] && (rank < 2 || left[1] == right[1] || left[1].is_none() || right[1].is_none())
+    };
+    has_same_type && rank == right.bounds.len() && left.bounds.iter().zip(&right.bounds).all(are_compatible)
 }
 
 /// Rewrites an expression of a procedure in terms of the variables of the inlined program.
@@ -30,7 +23,6 @@ pub(crate) fn renamed(expression: &DataExpression, mapped: &[DataVariableId]) ->
     renamed_by(expression, &|variable| mapped.get(variable.index()).copied().unwrap_or(variable))
 }
 
-/// Renames the variables of an expression.
 pub(crate) fn renamed_by(
     expression: &DataExpression,
     variable: &dyn Fn(DataVariableId) -> DataVariableId,

@@ -35,7 +35,6 @@ pub struct Cursor<'r> {
 }
 
 impl<'r> Cursor<'r> {
-    /// Creates a cursor at the start of a file.
     pub fn new(reader: impl Read + Send + 'r) -> Self {
         Cursor {
             reader: Box::new(reader),
@@ -55,7 +54,6 @@ impl<'r> Cursor<'r> {
         self.keeps_lines = true;
     }
 
-    /// Returns whether the previous line is retained.
     pub fn keeps_lines(&self) -> bool {
         self.keeps_lines
     }
@@ -67,13 +65,11 @@ impl<'r> Cursor<'r> {
         let start = match (is_line_begun, self.peek()) {
             (true, Some(_)) => return false,
             (true, None) => self.line_start,
-            (false, _) => match self.previous_line_start.take() {
-                Some(start) => {
-                    self.line -= 1;
-                    start
-                }
-                None => return false,
-            },
+            (false, _) => {
+                let Some(start) = self.previous_line_start.take() else { return false };
+                self.line -= 1;
+                start
+            }
         };
         let Ok(offset) = usize::try_from(start) else { return false };
         (self.offset, self.line_start) = (offset, start);
@@ -89,10 +85,7 @@ impl<'r> Cursor<'r> {
     /// Returns the next byte without consuming it, or `None` at the end of the file.
     #[inline]
     pub fn peek(&mut self) -> Option<u8> {
-        match self.window.get(self.offset) {
-            Some(byte) => Some(*byte),
-            None => self.peek_at(0),
-        }
+        self.window.get(self.offset).copied().or_else(|| self.peek_at(0))
     }
 
     /// Returns the byte `count` positions after the next unconsumed byte.
@@ -129,7 +122,6 @@ impl<'r> Cursor<'r> {
         }
     }
 
-    /// Consumes `count` bytes.
     pub fn skip(&mut self, count: usize) {
         (0..count).for_each(|_| self.advance());
     }
@@ -142,7 +134,6 @@ impl<'r> Cursor<'r> {
         byte
     }
 
-    /// Returns the position of the next byte.
     #[inline]
     pub fn position(&self) -> DataPosition {
         DataPosition { line: self.line, column: (self.offset as isize - self.line_start) as u32 + 1 }
@@ -174,20 +165,16 @@ impl<'r> Cursor<'r> {
 
     fn consume_line(&mut self, take: &mut dyn FnMut(&[u8])) -> bool {
         loop {
-            match memchr::memchr(b'\n', &self.window[self.offset..]) {
-                Some(offset) => {
-                    take(&self.window[self.offset..self.offset + offset]);
-                    self.offset += offset + 1;
-                    self.begin_line();
-                    return true;
-                }
-                None => {
-                    take(&self.window[self.offset..]);
-                    self.offset = self.window.len();
-                    if !self.fill() {
-                        return false;
-                    }
-                }
+            if let Some(length) = memchr::memchr(b'\n', &self.window[self.offset..]) {
+                take(&self.window[self.offset..self.offset + length]);
+                self.offset += length + 1;
+                self.begin_line();
+                return true;
+            }
+            take(&self.window[self.offset..]);
+            self.offset = self.window.len();
+            if !self.fill() {
+                return false;
             }
         }
     }

@@ -27,7 +27,6 @@ enum FormatAction {
 }
 
 impl FormatSteps {
-    /// Converts a parsed format to a flat sequence of steps.
     pub fn new(format: &FormatSpecification) -> Self {
         let mut steps = Vec::new();
         let mut reversion_step = 0;
@@ -37,10 +36,8 @@ impl FormatSteps {
             }
             push_item(&mut steps, item);
         }
-        FormatSteps {
-            steps,
-            reversion_step: format.has_data_descriptor(format.reversion_index()).then_some(reversion_step),
-        }
+        let reversion_step = format.has_data_descriptor(format.reversion_index()).then_some(reversion_step);
+        FormatSteps { steps, reversion_step }
     }
 }
 
@@ -60,7 +57,7 @@ fn push_item(steps: &mut Vec<FormatAction>, item: &FormatItem) {
 }
 
 /// Reads the items of one formatted READ.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct FormattedReader {
     record: Vec<u8>,
     /// The position of the record's first character, or `None` if the record has not been read yet.
@@ -92,20 +89,7 @@ type NumberResult<T> = Result<T, NumberFault>;
 
 impl FormattedReader {
     pub fn new() -> Self {
-        FormattedReader {
-            record: Vec::new(),
-            start: None,
-            is_unterminated: false,
-            is_used: false,
-            column: 0,
-            commas: 0,
-            step: 0,
-            remaining_repeats: Vec::new(),
-            blank_zero: false,
-            decimal_comma: false,
-            has_begun: false,
-            scale: 0,
-        }
+        FormattedReader::default()
     }
 
     /// Resets the reader for another READ statement.
@@ -127,11 +111,8 @@ impl FormattedReader {
         let decimal_comma = if std::mem::replace(&mut self.has_begun, true) { mode_before } else { self.decimal_comma };
         let Some(edit) = edit else {
             // The format has no descriptor left, or the file has no record left.
-            let position = self.start.unwrap_or(cursor.position());
-            return match self.start {
-                Some(_) => Scanned::Value(Field { value: None, position, loss: None }),
-                None => Scanned::EndOfFile,
-            };
+            let Some(position) = self.start else { return Scanned::EndOfFile };
+            return Scanned::Value(Field { value: None, position, loss: None });
         };
         if !self.load_record(cursor) {
             return Scanned::EndOfFile;
@@ -195,16 +176,10 @@ impl FormattedReader {
                 continue;
             };
             self.step += 1;
-            match step {
-                FormatAction::Edit(EditDescriptor::Data(edit)) => return Some(*edit),
-                FormatAction::Edit(edit) => {
-                    if !self.execute_control(cursor, edit) {
-                        return None;
-                    }
-                }
-                FormatAction::Open(0) => self.skip_group(format),
-                FormatAction::Open(times) => self.remaining_repeats.push(*times),
-                FormatAction::Close(open) => self.close_group(*open),
+            if let FormatAction::Edit(EditDescriptor::Data(edit)) = step {
+                return Some(*edit);
+            } else if !self.execute_control(cursor, format, step) {
+                return None;
             }
         }
     }
@@ -233,47 +208,40 @@ impl FormattedReader {
     fn execute_trailing_controls(&mut self, cursor: &mut Cursor<'_>, format: &FormatSteps) -> bool {
         while let Some(step) = format.steps.get(self.step) {
             self.step += 1;
-            match step {
-                FormatAction::Edit(EditDescriptor::Data(_) | EditDescriptor::Colon) => return true,
-                FormatAction::Edit(edit) => {
-                    if !self.execute_control(cursor, edit) {
-                        return false;
-                    }
-                }
-                FormatAction::Open(0) => self.skip_group(format),
-                FormatAction::Open(times) => self.remaining_repeats.push(*times),
-                FormatAction::Close(open) => self.close_group(*open),
+            if let FormatAction::Edit(EditDescriptor::Data(_) | EditDescriptor::Colon) = step {
+                break;
+            } else if !self.execute_control(cursor, format, step) {
+                return false;
             }
         }
         true
     }
 
-    /// Executes a control edit descriptor. Returns false at the end of the file.
-    fn execute_control(&mut self, cursor: &mut Cursor<'_>, edit: &EditDescriptor) -> bool {
-        match *edit {
-            EditDescriptor::NextRecord => {
-                if !self.skip_record(cursor) {
+    /// Executes a control edit descriptor, or the start or end of a group. Returns false at the end of the file.
+    fn execute_control(&mut self, cursor: &mut Cursor<'_>, format: &FormatSteps, step: &FormatAction) -> bool {
+        match step {
+            FormatAction::Open(0) => self.skip_group(format),
+            FormatAction::Open(times) => self.remaining_repeats.push(*times),
+            FormatAction::Close(open) => self.close_group(*open),
+            FormatAction::Edit(edit) => match *edit {
+                EditDescriptor::NextRecord => return self.skip_record(cursor),
+                EditDescriptor::Right(_) | EditDescriptor::Left(_) | EditDescriptor::Tab(_)
+                    if !self.load_record(cursor) =>
+                {
                     return false;
                 }
-            }
-            EditDescriptor::Right(_) | EditDescriptor::Left(_) | EditDescriptor::Tab(_) => {
-                if !self.load_record(cursor) {
-                    return false;
-                }
-                self.column = match *edit {
-                    EditDescriptor::Right(columns) => self.column.saturating_add(columns as usize),
-                    EditDescriptor::Left(columns) => self.column.saturating_sub(columns as usize),
-                    _ => (tab_column(edit) as usize).saturating_sub(1) + self.commas,
-                };
-            }
-            EditDescriptor::BlankZero(is_zero) => self.blank_zero = is_zero,
-            EditDescriptor::DecimalComma(is_comma) => self.decimal_comma = is_comma,
-            EditDescriptor::Scale(scale) => self.scale = scale,
-            EditDescriptor::Colon
-            | EditDescriptor::Ignored
-            | EditDescriptor::Text
-            | EditDescriptor::Group(_)
-            | EditDescriptor::Data(_) => {}
+                EditDescriptor::Right(columns) => self.column = self.column.saturating_add(columns as usize),
+                EditDescriptor::Left(columns) => self.column = self.column.saturating_sub(columns as usize),
+                EditDescriptor::Tab(column) => self.column = (column as usize).saturating_sub(1) + self.commas,
+                EditDescriptor::BlankZero(is_zero) => self.blank_zero = is_zero,
+                EditDescriptor::DecimalComma(is_comma) => self.decimal_comma = is_comma,
+                EditDescriptor::Scale(scale) => self.scale = scale,
+                EditDescriptor::Colon
+                | EditDescriptor::Ignored
+                | EditDescriptor::Text
+                | EditDescriptor::Group(_)
+                | EditDescriptor::Data(_) => {}
+            },
         }
         true
     }
@@ -312,14 +280,12 @@ impl FormattedReader {
             Scanned::Invalid(ValueFault { position, text: text_for_message(trimmed(&text[first..])), kind })
         };
         match (edit.letter, item) {
-            (b'i' | b'g', DataType::Integer(kind)) => {
-                self.scan_integer(text, 10, kind).map_or_else(bad, |integer| value(Some(Value::Integer(integer))))
-            }
-            (b'b' | b'o' | b'z', DataType::Integer(kind)) => {
+            (b'i' | b'g' | b'b' | b'o' | b'z', DataType::Integer(kind)) => {
                 let radix = match edit.letter {
                     b'b' => 2,
                     b'o' => 8,
-                    _ => 16,
+                    b'z' => 16,
+                    _ => 10,
                 };
                 self.scan_integer(text, radix, kind).map_or_else(bad, |integer| value(Some(Value::Integer(integer))))
             }
@@ -387,18 +353,13 @@ impl FormattedReader {
     /// Reads a real number, allowing an implied decimal point, blanks, and an exponent without a letter.
     fn scan_real(&self, text: &[u8], digits: u32, kind: u8) -> NumberResult<(Option<f64>, Option<Loss>)> {
         let text = &text[text.iter().take_while(|&&byte| byte == b' ').count()..];
-        if text.is_empty() {
-            return Ok((Some(0.0), None));
-        }
-        let (sign, rest) = match text[0] {
-            b'-' => ("-", &text[1..]),
-            b'+' => ("", &text[1..]),
-            _ => ("", text),
+        let (sign, rest) = match text.first() {
+            None => return Ok((Some(0.0), None)),
+            Some(b'-') => ("-", &text[1..]),
+            Some(b'+') => ("", &text[1..]),
+            Some(_) => ("", text),
         };
-        let with_loss = |value: Option<f64>| {
-            let loss = value.filter(|value| value.is_infinite()).map(|_| Loss::Infinite);
-            (value, loss)
-        };
+        let with_loss = |value: Option<f64>| (value, value.is_some_and(f64::is_infinite).then_some(Loss::Infinite));
         // Fast path: most numbers are written as in C.
         if self.scale == 0 && is_plain_decimal(rest) {
             return number::parse_real(text, kind).map(with_loss);
@@ -501,20 +462,10 @@ impl FormattedReader {
     }
 }
 
-impl Default for FormattedReader {
-    fn default() -> Self {
-        FormattedReader::new()
-    }
-}
-
 struct Mantissa<'t> {
     has_point: bool,
     /// The text of the exponent, after its letter or from its sign.
     exponent: Option<&'t [u8]>,
-}
-
-fn tab_column(edit: &EditDescriptor) -> u32 {
-    if let EditDescriptor::Tab(column) = edit { *column } else { 1 }
 }
 
 /// Returns the field width for an edit descriptor that specifies no width, such as `A`.
@@ -529,12 +480,8 @@ fn default_width(edit: DataEdit, item: DataType) -> usize {
 
 /// Returns whether a field consists of digits and one decimal point.
 fn is_plain_decimal(text: &[u8]) -> bool {
-    let mut points = 0;
-    let is_number = text.iter().all(|byte| {
-        points += usize::from(*byte == b'.');
-        byte.is_ascii_digit() || *byte == b'.'
-    });
-    is_number && points == 1 && text.len() > 1
+    let mut non_digits = text.iter().filter(|byte| !byte.is_ascii_digit());
+    text.len() > 1 && non_digits.next() == Some(&b'.') && non_digits.next().is_none()
 }
 
 fn parse_logical(text: &[u8]) -> Option<bool> {

@@ -95,8 +95,7 @@ impl ListReader {
         self.saw_line_end = false;
         self.saw_comma = false;
         self.looked_ahead = false;
-        self.pending_repeats = 0;
-        self.repeated_value = None;
+        self.drop_pending_repeats();
         self.input_to_skip = SkippedInput::Nothing;
     }
 
@@ -148,7 +147,6 @@ impl ListReader {
                 return Scanned::EndOfFile;
             }
         }
-        self.pending_repeats = 1;
         self.read_new_value(cursor, item)
     }
 
@@ -196,28 +194,27 @@ impl ListReader {
     fn repeat_last_value(&mut self, item: DataType) -> Scanned {
         self.pending_repeats -= 1;
         let Some((saved_type, field)) = &self.repeated_value else { return Scanned::Null };
-        let is_same_type = match (*saved_type, item) {
-            (DataType::Character(saved_length), DataType::Character(item_length)) if saved_length != item_length => {
-                let mut field = field.clone();
-                // A string that was truncated for a shorter variable is unknown for a longer one.
-                field.value = match &field.value {
-                    Some(Value::Character(text)) if field.loss.is_none() => truncated_string(text, item_length).0,
-                    _ => None,
-                };
-                if self.pending_repeats == 0 {
-                    self.repeated_value = None;
-                }
-                return Scanned::Value(field);
+        if let (DataType::Character(saved_length), DataType::Character(length)) = (*saved_type, item)
+            && saved_length != length
+        {
+            // A string that was truncated for a shorter variable is unknown for a longer one.
+            let value = match &field.value {
+                Some(Value::Character(text)) if field.loss.is_none() => truncated_string(text, length).0,
+                _ => None,
+            };
+            let field = Field { value, ..*field };
+            if self.pending_repeats == 0 {
+                self.repeated_value = None;
             }
-            (saved_type, item) => saved_type == item,
-        };
-        if !is_same_type {
-            let fault = ValueFault {
+            return Scanned::Value(field);
+        }
+        if *saved_type != item {
+            let kind = ValueFaultKind::RepeatedTypeMismatch(*saved_type);
+            return Scanned::Invalid(ValueFault {
                 position: field.position,
                 text: text_for_message(&self.token),
-                kind: ValueFaultKind::RepeatedTypeMismatch(*saved_type),
-            };
-            return Scanned::Invalid(fault);
+                kind,
+            });
         }
         if self.pending_repeats == 0 {
             return self.repeated_value.take().map_or(Scanned::Null, |(_, field)| Scanned::Value(field));
@@ -227,10 +224,10 @@ impl ListReader {
 
     /// Ends the READ and skips the rest of the record. Returns false if the runtime would reach the end of the file.
     pub fn finish(&mut self, cursor: &mut Cursor<'_>) -> bool {
-        self.repeated_value = None;
-        self.pending_repeats = 0;
+        self.drop_pending_repeats();
         if self.saw_line_end {
-            if cursor.peek() == Some(b'\n') && self.is_line_end_ahead(cursor) {
+            // After a comma, the line end has been seen but not yet consumed.
+            if cursor.peek() == Some(b'\n') && self.saw_comma {
                 cursor.advance();
             }
             return true;
@@ -276,11 +273,6 @@ impl ListReader {
     pub(super) fn skip_blanks(&mut self, cursor: &mut Cursor<'_>) {
         cursor.consume_while(|byte| matches!(byte, b' ' | b'\t' | b'\r'), |_| {});
         self.saw_line_end = matches!(cursor.peek(), None | Some(b'\n'));
-    }
-
-    /// Returns whether a line end has been seen but not yet consumed.
-    fn is_line_end_ahead(&self, cursor: &mut Cursor<'_>) -> bool {
-        self.saw_comma && cursor.peek() == Some(b'\n')
     }
 
     /// Skips the separator between two values, up to the end of the line.
@@ -359,16 +351,14 @@ impl ListReader {
     /// Returns the fault for an invalid value whose text ends at the cursor.
     fn invalid_value(&mut self, cursor: &mut Cursor<'_>, kind: ValueFaultKind) -> Scanned {
         if self.input_to_skip != SkippedInput::Nothing {
-            let mut offset = 0;
             let is_open = self.token.first() == Some(&b'(');
-            while offset < MAX_INVALID_BYTES {
+            for offset in 0..MAX_INVALID_BYTES {
                 let byte = cursor.peek_at(offset);
                 let ends = if is_open { matches!(byte, None | Some(b'\n' | b'\r')) } else { is_separator(byte) };
                 if ends {
                     break;
                 }
                 self.token.extend(byte);
-                offset += 1;
                 if is_open && byte == Some(b')') {
                     break;
                 }
@@ -425,12 +415,6 @@ impl ListReader {
 
 /// Truncates a string to the length of its variable, and reports whether characters were lost.
 pub(super) fn truncated_string(text: &[u8], length: Option<u32>) -> (Option<Value>, Option<Loss>) {
-    match length {
-        Some(length) if text.len() > length as usize => {
-            let (retained_text, cut) = text.split_at(length as usize);
-            let loss = cut.iter().any(|&byte| byte != b' ').then_some(Loss::Truncated);
-            (Some(Value::from_text(retained_text)), loss)
-        }
-        _ => (Some(Value::from_text(text)), None),
-    }
+    let (retained, cut) = text.split_at(length.map_or(text.len(), |length| text.len().min(length as usize)));
+    (Some(Value::from_text(retained)), cut.iter().any(|&byte| byte != b' ').then_some(Loss::Truncated))
 }

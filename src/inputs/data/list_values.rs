@@ -2,7 +2,7 @@
 
 use super::cursor::Cursor;
 use super::list::{ListReader, PartResult, ReadEnd, SkippedInput, is_separator, truncated_string};
-use super::number::{self, NumberFault};
+use super::number;
 use super::scanned::{Field, Loss, ValueFaultKind};
 use crate::expression::Value;
 
@@ -10,16 +10,20 @@ use crate::expression::Value;
 const MAX_REPEATS: u32 = 200_000_000;
 
 impl ListReader {
-    /// Treats the digits and the `*` that were read as a repeat count.
-    fn set_repeat(&mut self) -> PartResult<()> {
-        let digits = self.token.strip_suffix(b"*").unwrap_or(&self.token);
-        let count = std::str::from_utf8(digits).ok().and_then(|digits| digits.parse::<u32>().ok());
-        match count {
-            Some(count @ 1..=MAX_REPEATS) => {
-                self.pending_repeats = count;
-                Ok(())
-            }
-            _ => Err(ReadEnd::Invalid(ValueFaultKind::InvalidRepeatCount)),
+    /// Consumes the `*` after the digits of a repeat count. Returns the offset in `token` at which the value begins.
+    fn take_repeat(&mut self, cursor: &mut Cursor<'_>) -> PartResult<usize> {
+        let count = std::str::from_utf8(&self.token).ok().and_then(|digits| digits.parse::<u32>().ok());
+        self.take_byte(cursor);
+        let Some(count @ 1..=MAX_REPEATS) = count else {
+            return Err(ReadEnd::Invalid(ValueFaultKind::InvalidRepeatCount));
+        };
+        self.pending_repeats = count;
+        Ok(self.token.len())
+    }
+
+    fn take_sign(&mut self, cursor: &mut Cursor<'_>) {
+        if let Some(b'+' | b'-') = cursor.peek() {
+            self.take_byte(cursor);
         }
     }
 
@@ -31,30 +35,20 @@ impl ListReader {
                 self.take_digits(cursor);
                 match cursor.peek() {
                     Some(b'*') => {
-                        self.take_byte(cursor);
-                        self.set_repeat()?;
-                        from = self.token.len();
+                        from = self.take_repeat(cursor)?;
                         if self.ends_non_real(cursor.peek()) {
                             return self.null(cursor);
                         }
                     }
-                    byte if self.ends_non_real(byte) => {
-                        return self.convert_integer(cursor, from, kind);
-                    }
+                    byte if self.ends_non_real(byte) => return self.convert_integer(cursor, from, kind),
                     _ => return self.malformed(cursor),
                 }
             }
             byte if is_separator(byte) => return self.null(cursor),
             _ => return self.malformed(cursor),
         }
-        if matches!(cursor.peek(), Some(b'+' | b'-')) {
-            self.take_byte(cursor);
-        }
-        if self.take_digits(cursor) == 0 {
-            return self.malformed(cursor);
-        }
-        let next = cursor.peek();
-        if !self.ends_non_real(next) {
+        self.take_sign(cursor);
+        if self.take_digits(cursor) == 0 || !self.ends_non_real(cursor.peek()) {
             return self.malformed(cursor);
         }
         self.convert_integer(cursor, from, kind)
@@ -66,10 +60,8 @@ impl ListReader {
         let digits = text.strip_prefix(b"-").or(text.strip_prefix(b"+")).unwrap_or(text);
         let value = number::parse_integer(digits, is_negative, kind);
         self.skip_separator(cursor);
-        match value {
-            Ok(value) => Ok(self.field(Some(Value::Integer(value)))),
-            Err(_) => Err(ReadEnd::Invalid(ValueFaultKind::Overflow)),
-        }
+        let value = value.map_err(|_| ReadEnd::Invalid(ValueFaultKind::Overflow))?;
+        Ok(self.field(Some(Value::Integer(value))))
     }
 
     pub(super) fn read_real(&mut self, cursor: &mut Cursor<'_>, kind: u8) -> PartResult<Field> {
@@ -78,9 +70,7 @@ impl ListReader {
             Some(b'0'..=b'9') => {
                 self.take_digits(cursor);
                 if cursor.peek() == Some(b'*') {
-                    self.take_byte(cursor);
-                    self.set_repeat()?;
-                    from = self.token.len();
+                    from = self.take_repeat(cursor)?;
                     if self.ends_non_real(cursor.peek()) {
                         return self.null(cursor);
                     }
@@ -95,16 +85,18 @@ impl ListReader {
         if !self.ends_real(cursor.peek()) {
             return self.malformed(cursor);
         }
-        let (value, loss) = self.convert_real(from, kind, cursor)?;
+        let real = self.convert_real(from, kind);
         self.skip_separator(cursor);
+        let Some((value, loss)) = real else {
+            self.cannot_be_name = true;
+            return Err(ReadEnd::Invalid(ValueFaultKind::Malformed));
+        };
         Ok(Field { value: number::real_value(value, kind), position: self.start, loss })
     }
 
     /// Reads an optional sign, followed by a number, an infinity or a NaN.
     fn read_real_text(&mut self, cursor: &mut Cursor<'_>, from: usize) -> PartResult<()> {
-        if matches!(cursor.peek(), Some(b'+' | b'-')) {
-            self.take_byte(cursor);
-        }
+        self.take_sign(cursor);
         match cursor.peek() {
             Some(b'0'..=b'9') => {
                 self.take_digits(cursor);
@@ -118,8 +110,7 @@ impl ListReader {
     }
 
     /// Reads the rest of a number after its integer digits.
-    fn read_mantissa(&mut self, cursor: &mut Cursor<'_>, has_digits: bool) -> PartResult<()> {
-        let mut has_digits = has_digits;
+    fn read_mantissa(&mut self, cursor: &mut Cursor<'_>, mut has_digits: bool) -> PartResult<()> {
         let point = cursor.peek();
         if point == Some(b'.') || (point == Some(b',') && self.decimal_comma) {
             cursor.advance();
@@ -130,22 +121,14 @@ impl ListReader {
             Some(b'e' | b'E' | b'd' | b'D' | b'q' | b'Q') => {
                 cursor.advance();
                 self.token.push(b'e');
-                if matches!(cursor.peek(), Some(b'+' | b'-')) {
-                    self.take_byte(cursor);
-                }
+                self.take_sign(cursor);
             }
             Some(b'+' | b'-') => {
                 self.token.push(b'e');
                 self.take_byte(cursor);
             }
-            _ if has_digits => return Ok(()),
-            _ => {
-                return if self.ends_real(cursor.peek()) || cursor.peek() == Some(b')') {
-                    Ok(())
-                } else {
-                    self.malformed(cursor)
-                };
-            }
+            byte if has_digits || self.ends_real(byte) || byte == Some(b')') => return Ok(()),
+            _ => return self.malformed(cursor),
         }
         self.cannot_be_name = self.take_digits(cursor) == 0;
         if self.cannot_be_name { self.malformed(cursor) } else { Ok(()) }
@@ -180,24 +163,10 @@ impl ListReader {
     }
 
     /// Converts the characters that were read to a real number, starting at an offset.
-    fn convert_real(
-        &mut self,
-        from: usize,
-        kind: u8,
-        cursor: &mut Cursor<'_>,
-    ) -> PartResult<(Option<f64>, Option<Loss>)> {
-        match number::parse_real(&self.token[from..], kind) {
-            Ok(value) => {
-                let text = &self.token[from..];
-                let loss = value.filter(|value| number::is_overflow(*value, text)).map(|_| Loss::Infinite);
-                Ok((value, loss))
-            }
-            Err(NumberFault::Malformed | NumberFault::Overflow) => {
-                self.cannot_be_name = true;
-                self.skip_separator(cursor);
-                Err(ReadEnd::Invalid(ValueFaultKind::Malformed))
-            }
-        }
+    fn convert_real(&self, from: usize, kind: u8) -> Option<(Option<f64>, Option<Loss>)> {
+        let text = &self.token[from..];
+        let value = number::parse_real(text, kind).ok()?;
+        Some((value, value.filter(|value| number::is_overflow(*value, text)).map(|_| Loss::Infinite)))
     }
 
     /// Reads a repeat count before a logical or complex value. A repeated null value such as `3*` ends the item.
@@ -216,8 +185,7 @@ impl ListReader {
                     }
                     return fault;
                 }
-                self.take_byte(cursor);
-                self.set_repeat()?;
+                self.take_repeat(cursor)?;
                 self.cannot_be_name = self.in_namelist && cursor.peek() == Some(b'!');
                 if is_separator(cursor.peek()) { self.null(cursor) } else { Ok(()) }
             }
@@ -267,27 +235,25 @@ impl ListReader {
 
     pub(super) fn read_complex(&mut self, cursor: &mut Cursor<'_>, kind: u8) -> PartResult<Field> {
         self.read_repeat_count(cursor)?;
-        if cursor.peek() != Some(b'(') {
-            return self.malformed(cursor);
-        }
-        self.take_byte(cursor);
+        self.expect_byte(cursor, b'(')?;
         let (re, first) = self.read_complex_part(cursor, kind)?;
-        let between = if self.decimal_comma { b';' } else { b',' };
-        if cursor.peek() != Some(between) {
-            return self.malformed(cursor);
-        }
-        self.take_byte(cursor);
+        self.expect_byte(cursor, if self.decimal_comma { b';' } else { b',' })?;
         let (im, second) = self.read_complex_part(cursor, kind)?;
-        if cursor.peek() != Some(b')') {
-            return self.malformed(cursor);
-        }
-        self.take_byte(cursor);
+        self.expect_byte(cursor, b')')?;
         if !is_separator(cursor.peek()) {
             return self.malformed(cursor);
         }
         self.skip_separator(cursor);
         let value = re.zip(im).map(|(re, im)| Value::Complex(re, im, kind));
         Ok(Field { value, position: self.start, loss: first.or(second) })
+    }
+
+    fn expect_byte(&mut self, cursor: &mut Cursor<'_>, expected: u8) -> PartResult<()> {
+        if cursor.peek() != Some(expected) {
+            return self.malformed(cursor);
+        }
+        self.take_byte(cursor);
+        Ok(())
     }
 
     /// Reads the real or imaginary part of a complex value, with the blanks and line ends around it.
@@ -299,11 +265,9 @@ impl ListReader {
         if !is_separator(next) && next != Some(b')') {
             return self.malformed(cursor);
         }
-        let part = number::parse_real(&self.token[from..], kind);
-        let Ok(value) = part else { return self.malformed(cursor) };
-        let loss = value.filter(|value| number::is_overflow(*value, &self.token[from..])).map(|_| Loss::Infinite);
+        let Some(part) = self.convert_real(from, kind) else { return self.malformed(cursor) };
         self.skip_blanks_and_lines(cursor);
-        Ok((value, loss))
+        Ok(part)
     }
 
     fn skip_blanks_and_lines(&mut self, cursor: &mut Cursor<'_>) {
@@ -315,35 +279,23 @@ impl ListReader {
 
     pub(super) fn read_character(&mut self, cursor: &mut Cursor<'_>, length: Option<u32>) -> PartResult<Field> {
         let mut from = 0;
-        let mut quote = None;
-        match cursor.peek() {
-            Some(b'0'..=b'9') => {
-                self.take_digits(cursor);
-                if cursor.peek() == Some(b'*') {
-                    self.take_byte(cursor);
-                    self.set_repeat()?;
-                    from = self.token.len();
-                    match cursor.peek() {
-                        None => return Err(ReadEnd::EndOfFile),
-                        byte @ Some(b'\'' | b'"') => quote = byte,
-                        byte if is_separator(byte) => return self.null(cursor),
-                        _ => {}
-                    }
-                }
-            }
-            byte @ Some(b'\'' | b'"') => quote = byte,
-            byte if is_separator(byte) => return self.null(cursor),
-            _ => {}
+        if self.take_digits(cursor) > 0 && cursor.peek() == Some(b'*') {
+            from = self.take_repeat(cursor)?;
         }
-        let Some(quote) = quote else {
-            while !is_separator(cursor.peek()) {
-                self.take_byte(cursor);
+        // Digits that are not a repeat count begin an unquoted string.
+        if self.token.len() == from {
+            match cursor.peek() {
+                Some(quote @ (b'\'' | b'"')) => return self.read_quoted_string(cursor, from, quote, length),
+                byte if is_separator(byte) => return self.null(cursor),
+                _ => {}
             }
-            self.skip_separator(cursor);
-            let (value, loss) = truncated_string(&self.token[from..], length);
-            return Ok(Field { value, position: self.start, loss });
-        };
-        self.read_quoted_string(cursor, from, quote, length)
+        }
+        while !is_separator(cursor.peek()) {
+            self.take_byte(cursor);
+        }
+        self.skip_separator(cursor);
+        let (value, loss) = truncated_string(&self.token[from..], length);
+        Ok(Field { value, position: self.start, loss })
     }
 
     /// Reads a quoted string. Characters that do not fit into the variable are dropped.
@@ -356,7 +308,7 @@ impl ListReader {
     ) -> PartResult<Field> {
         cursor.advance();
         let max_length = from + length.map_or(usize::MAX >> 1, |length| length as usize) + 1;
-        let mut keeps_blank_only = true;
+        let mut drops_only_blanks = true;
         let mut is_closed = false;
         while let Some(byte) = cursor.next_byte() {
             if byte == quote {
@@ -371,7 +323,7 @@ impl ListReader {
             if self.token.len() < max_length {
                 self.token.push(byte);
             } else {
-                keeps_blank_only &= byte == b' ';
+                drops_only_blanks &= byte == b' ';
             }
         }
         if !self.ends_non_real(cursor.peek()) {
@@ -381,13 +333,9 @@ impl ListReader {
         }
         let is_end = cursor.peek().is_none();
         self.skip_separator(cursor);
-        if is_end {
-            self.saw_line_end = true;
-        }
-        let (value, mut loss) = truncated_string(&self.token[from..], length);
-        if !keeps_blank_only {
-            loss = Some(Loss::Truncated);
-        }
+        self.saw_line_end |= is_end;
+        let (value, loss) = truncated_string(&self.token[from..], length);
+        let loss = if drops_only_blanks { loss } else { Some(Loss::Truncated) };
         // For an unterminated string, only the missing quote is worth reporting.
         let loss = loss.filter(|_| is_closed);
         Ok(Field { value, position: self.start, loss })

@@ -81,10 +81,10 @@ pub fn read_group(
     let mut reader =
         GroupReader { cursor, list, variables, on_event, preceding: Preceding::Nothing, io_condition: None };
     let is_closed = reader.read_assignments();
-    let failure = reader.io_condition;
+    let io_condition = reader.io_condition;
     // If the file ends on the group's last line without a newline, the runtime reports end of file.
     let is_complete = cursor.skip_line() && is_closed;
-    GroupRead { end: if is_complete { GroupEnd::Complete } else { GroupEnd::Unclosed }, io_condition: failure }
+    GroupRead { end: if is_complete { GroupEnd::Complete } else { GroupEnd::Unclosed }, io_condition }
 }
 
 /// Finds the start of a namelist group and moves past the group's name.
@@ -98,8 +98,8 @@ fn find_group(cursor: &mut Cursor<'_>, group: &str) -> bool {
                 let is_named = group.bytes().enumerate().all(|(index, expected)| {
                     cursor.peek_at(index).is_some_and(|byte| byte.to_ascii_lowercase() == expected)
                 });
-                let preceding = cursor.peek_at(group.len());
-                if is_named && (is_separator(preceding) || preceding == Some(b'!')) {
+                let following = cursor.peek_at(group.len());
+                if is_named && (is_separator(following) || following == Some(b'!')) {
                     cursor.skip(group.len());
                     return true;
                 }
@@ -167,11 +167,8 @@ impl GroupReader<'_, '_> {
                     break;
                 }
                 Some(b'?') => self.cursor.advance(),
-                Some(_) => {
-                    if !self.read_assignment() {
-                        return false;
-                    }
-                }
+                Some(_) if !self.read_assignment() => return false,
+                Some(_) => {}
             }
         }
         true
@@ -251,10 +248,8 @@ impl GroupReader<'_, '_> {
                 let is_known = is_known_name(self.variables, root);
                 NamelistEvent::UnknownName(position, if is_known { path } else { word.clone() })
             }
-            NameFault::Subscript(variable, fault_position, text) => {
-                NamelistEvent::Subscript(variable, fault_position, text)
-            }
-            NameFault::Malformed(fault_position) => NamelistEvent::Malformed(fault_position, "(".to_owned()),
+            NameFault::Subscript(variable, position, text) => NamelistEvent::Subscript(variable, position, text),
+            NameFault::Malformed(position) => NamelistEvent::Malformed(position, "(".to_owned()),
             NameFault::EndOfFile => return,
         });
         if self.cursor.position() <= position {
@@ -375,10 +370,7 @@ impl GroupReader<'_, '_> {
         if self.list.pending_repeats() > 0 {
             return true;
         }
-        if self.list.is_complete() {
-            return false;
-        }
-        if self.list.saw_line_end && !self.list.finish_separator(self.cursor) {
+        if self.list.is_complete() || (self.list.saw_line_end && !self.list.finish_separator(self.cursor)) {
             return false;
         }
         let is_end = self.list.is_complete() || matches!(self.cursor.peek(), None | Some(b'&' | b'$'));

@@ -173,9 +173,9 @@ impl NamelistNode {
     fn from_variables(variables: &[NamelistVariable], path: &str, depth: usize) -> Option<NamelistNode> {
         let variable = variables.iter().position(|candidate| is_within_path(&candidate.name, path))?;
         let declaration = &variables[variable];
-        let dimension = declaration.dimensions.iter().take(depth).sum();
+        let first_dimension = declaration.dimensions.iter().take(depth).sum();
         let rank = declaration.dimensions.get(depth).copied().unwrap_or(0);
-        Some(NamelistNode { variable, is_leaf: declaration.name == path, rank, first_dimension: dimension })
+        Some(NamelistNode { variable, is_leaf: declaration.name == path, rank, first_dimension })
     }
 
     /// Returns the bounds of the node's dimensions.
@@ -220,9 +220,7 @@ fn is_within_path(name: &str, path: &str) -> bool {
 }
 
 fn skip_blanks(cursor: &mut Cursor<'_>) {
-    while matches!(cursor.peek(), Some(b' ' | b'\t' | b'\r')) {
-        cursor.advance();
-    }
+    cursor.consume_while(|byte| matches!(byte, b' ' | b'\t' | b'\r'), |_| {});
 }
 
 /// Reads a subscript and the comma or parenthesis that ends it.
@@ -293,11 +291,7 @@ impl Triplet {
         }
         let Indices { start, end, step } = self.indices((lowest, highest), false);
         let is_wrong = step == 0 || (i128::from(end) - i128::from(start)) * i128::from(step) < 0;
-        if is_wrong {
-            Err((format!("{start}:{end}:{step}"), self.start.map(|first_index| first_index.1)))
-        } else {
-            Ok(())
-        }
+        if is_wrong { Err((format!("{start}:{end}:{step}"), self.start.map(|first| first.1))) } else { Ok(()) }
     }
 
     /// Returns the indices that the triplet denotes. With `is_expanded`, a single index extends to the following
@@ -345,8 +339,7 @@ fn expand_name(
     subscripts: &[Option<Vec<Triplet>>],
     targets: &mut NameTargets,
 ) {
-    let mut budget = MAX_ELEMENTS;
-    let mut expansion = NameExpansion { variables, path, subscripts, targets, remaining_elements: &mut budget };
+    let mut expansion = NameExpansion { variables, path, subscripts, targets, remaining_elements: MAX_ELEMENTS };
     let root = path.split('%').next().unwrap_or(path);
     expansion.add_elements(root, 0, &mut Vec::new());
 }
@@ -356,7 +349,7 @@ struct NameExpansion<'e> {
     path: &'e str,
     subscripts: &'e [Option<Vec<Triplet>>],
     targets: &'e mut NameTargets,
-    remaining_elements: &'e mut usize,
+    remaining_elements: usize,
 }
 
 impl NameExpansion<'_> {
@@ -373,7 +366,7 @@ impl NameExpansion<'_> {
             None => bounds[dimension].map(|(start, end)| Indices { start, end, step: 1 }),
         };
         let tuples = match (0..node.rank).map(range).collect::<Option<Vec<Indices>>>() {
-            Some(ranges) => index_combinations(&ranges, self.remaining_elements),
+            Some(ranges) => index_combinations(&ranges, &mut self.remaining_elements),
             None if node.is_leaf => {
                 return self.targets.runs.push(ElementRun { variable: node.variable, elements: None });
             }

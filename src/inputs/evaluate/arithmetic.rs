@@ -94,10 +94,9 @@ pub(crate) fn apply_operator(operator: DataOperator, left: &Value, right: &Value
     if matches!(left, Value::Complex(..)) || matches!(right, Value::Complex(..)) {
         return complex_operation(operator, left, right);
     }
-    if let (Some(left_real), Some(right_real)) =
-        (as_real(left, real_kind(left, right)), as_real(right, real_kind(left, right)))
-        && let Some(value) = real_operation(operator, left_real, right_real, real_kind(left, right))
-    {
+    let kind = real_kind(left, right);
+    let reals = as_real(left, kind).zip(as_real(right, kind));
+    if let Some(value) = reals.and_then(|(left, right)| real_operation(operator, left, right, kind)) {
         return Some(value);
     }
     let order = match (left, right) {
@@ -110,10 +109,7 @@ pub(crate) fn apply_operator(operator: DataOperator, left: &Value, right: &Value
             };
         }
         (Value::Integer(left), Value::Integer(right)) => Some(left.cmp(right)),
-        _ => {
-            let kind = real_kind(left, right);
-            as_real(left, kind)?.partial_cmp(&as_real(right, kind)?)
-        }
+        _ => reals.map(|(left, right)| left.partial_cmp(&right))?,
     };
     let truth = match operator {
         DataOperator::Equal => order == Some(Ordering::Equal),

@@ -26,29 +26,26 @@ pub(crate) struct DataEvaluator<'c> {
     /// Whether to use values that have already violated a condition. If false, such values are treated as unknown.
     pub uses_violating_values: bool,
     /// The current values of the counters of the enclosing `DataExpression::All` conditions.
-    pub bound_variable: Option<&'c BoundVariable<'c>>,
+    pub counter: Option<&'c Counter<'c>>,
 }
 
 /// The current value of the counter of a `DataExpression::All` condition.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct BoundVariable<'b> {
+pub(crate) struct Counter<'b> {
     variable: DataVariableId,
     value: i64,
-    outer: Option<&'b BoundVariable<'b>>,
+    outer: Option<&'b Counter<'b>>,
 }
 
-impl<'c> DataEvaluator<'c> {
-    /// Returns an evaluator that also knows the value of one more quantified counter.
-    fn with_bound<'b>(&self, bound: &'b BoundVariable<'b>) -> DataEvaluator<'b>
-    where
-        'c: 'b,
-    {
-        DataEvaluator { bound_variable: Some(bound), ..*self }
+impl DataEvaluator<'_> {
+    /// Calls `evaluate` with an evaluator that also knows the value of one more counter.
+    fn with_counter<R>(&self, variable: DataVariableId, value: i64, evaluate: impl Fn(DataEvaluator<'_>) -> R) -> R {
+        evaluate(DataEvaluator { counter: Some(&Counter { variable, value, outer: self.counter }), ..*self })
     }
 
     /// Returns the current value of a variable, if it is the counter of an enclosing `DataExpression::All` condition.
-    fn bound_value(&self, variable: DataVariableId) -> Option<i64> {
-        let mut counters = std::iter::successors(self.bound_variable, |counter| counter.outer);
+    fn counter_value(&self, variable: DataVariableId) -> Option<i64> {
+        let mut counters = std::iter::successors(self.counter, |counter| counter.outer);
         counters.find(|counter| counter.variable == variable).map(|counter| counter.value)
     }
 
@@ -61,8 +58,7 @@ impl<'c> DataEvaluator<'c> {
             DataExpression::All { variable, lower, upper, step, condition } => {
                 let mut result = Some(true);
                 for value in self.counter_values(lower, upper, *step)? {
-                    let bound = BoundVariable { variable: *variable, value, outer: self.bound_variable };
-                    match self.with_bound(&bound).evaluate_condition(condition) {
+                    match self.with_counter(*variable, value, |inner| inner.evaluate_condition(condition)) {
                         Some(false) => return Some(false),
                         None => result = None,
                         Some(true) => {}
@@ -87,12 +83,12 @@ impl<'c> DataEvaluator<'c> {
     ) -> Option<impl Iterator<Item = i64> + use<>> {
         let (lower, upper) = (self.evaluate_integer(lower)?, self.evaluate_integer(upper)?);
         let count = trip_count(lower, upper, step.into())?;
-        let (lower, step) = (i64::try_from(lower).ok()?, step);
+        let lower = i64::try_from(lower).ok()?;
         let count = i64::try_from(count).ok().filter(|&count| !limits::exceeds!(i128::from(count), MAX_ELEMENTS))?;
         Some((0..count).map(move |round| lower + round * step))
     }
 
-    /// Evaluates the conjunction of `parts` if `deciding_value` is false, and their disjunction if `deciding_value` is true.
+    /// Evaluates the conjunction of `parts` if `deciding_value` is false, and their disjunction if it is true.
     fn evaluate_connective(&self, parts: &[DataExpression], deciding_value: bool) -> Option<bool> {
         let mut result = Some(!deciding_value);
         for part in parts {
@@ -107,18 +103,12 @@ impl<'c> DataEvaluator<'c> {
 
     /// Evaluates a scalar expression, if its value is known.
     pub(crate) fn evaluate_scalar(&self, expression: &DataExpression) -> Option<Value> {
-        match self.evaluate(expression) {
-            Data::Scalar(value) => value,
-            Data::Array(_) => None,
-        }
+        if let Data::Scalar(value) = self.evaluate(expression) { value } else { None }
     }
 
     /// Evaluates an integer expression, if its value is known.
     pub(crate) fn evaluate_integer(&self, expression: &DataExpression) -> Option<i128> {
-        match self.evaluate_scalar(expression)? {
-            Value::Integer(value) => Some(value),
-            _ => None,
-        }
+        if let Value::Integer(value) = self.evaluate_scalar(expression)? { Some(value) } else { None }
     }
 
     fn variable(&self, variable: DataVariableId) -> Option<&DataVariable> {
@@ -183,16 +173,12 @@ impl<'c> DataEvaluator<'c> {
             DataExpression::Variable(variable)
                 if self.variable(*variable).is_some_and(|declaration| declaration.bounds.is_empty()) =>
             {
-                let bound = self.bound_value(*variable).map(|value| Value::Integer(value.into()));
+                let bound = self.counter_value(*variable).map(|value| Value::Integer(value.into()));
                 Data::Scalar(bound.or_else(|| self.element_value(*variable, 0)))
             }
             DataExpression::Variable(variable) | DataExpression::Section(variable, _) => {
-                match self.element_indices(expression) {
-                    Some(numbers) => {
-                        Data::Array(numbers.into_iter().map(|number| self.element_value(*variable, number)).collect())
-                    }
-                    None => Data::Scalar(None),
-                }
+                let Some(numbers) = self.element_indices(expression) else { return Data::Scalar(None) };
+                Data::Array(numbers.into_iter().map(|number| self.element_value(*variable, number)).collect())
             }
             DataExpression::Element(variable, subscripts) => {
                 let number = self.element_index(*variable, subscripts);
@@ -260,11 +246,9 @@ impl<'c> DataEvaluator<'c> {
             }
             DataExpression::All { variable, lower, upper, step, condition } => {
                 let broken = self.counter_values(lower, upper, *step)?.find(|&value| {
-                    let bound = BoundVariable { variable: *variable, value, outer: self.bound_variable };
-                    self.with_bound(&bound).evaluate_condition(condition) == Some(false)
+                    self.with_counter(*variable, value, |inner| inner.evaluate_condition(condition)) == Some(false)
                 });
-                let bound = BoundVariable { variable: *variable, value: broken?, outer: self.bound_variable };
-                self.with_bound(&bound).witness(condition)
+                self.with_counter(*variable, broken?, |inner| inner.witness(condition))
             }
             DataExpression::Call(name, arguments) if name == "all" => self.element_witness(arguments.first()?),
             _ => self.last_origin(condition),
@@ -306,12 +290,12 @@ impl<'c> DataEvaluator<'c> {
 
     /// Returns the origin of the most recently read value that an expression mentions.
     fn last_origin(&self, expression: &DataExpression) -> Option<ReadOrigin> {
-        let own_origin = match expression {
+        let mut last = match expression {
             DataExpression::Variable(variable)
             | DataExpression::Element(variable, _)
             | DataExpression::Section(variable, _) => {
                 let numbers = match self.variable(*variable) {
-                    _ if self.bound_value(*variable).is_some() => Vec::new(),
+                    _ if self.counter_value(*variable).is_some() => Vec::new(),
                     Some(declaration) if declaration.bounds.is_empty() => vec![0],
                     _ => self.element_indices(expression).unwrap_or_default(),
                 };
@@ -319,7 +303,6 @@ impl<'c> DataEvaluator<'c> {
             }
             _ => None,
         };
-        let mut last = own_origin;
         expression.for_each_operand(&mut |part| last = last.max(self.last_origin(part)));
         last
     }

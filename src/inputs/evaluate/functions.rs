@@ -28,8 +28,7 @@ pub(crate) fn evaluate_intrinsic(name: &str, arguments: Vec<Data>) -> Data {
         }
         (_, [argument]) => map_elements(argument.clone(), &|value| unary_intrinsic(name, value)),
         ("real", [argument, Data::Scalar(Some(Value::Integer(kind)))]) => {
-            let kind = *kind;
-            map_elements(argument.clone(), &|value| to_real(value, u8::try_from(kind).ok()?))
+            map_elements(argument.clone(), &|value| to_real(value, u8::try_from(*kind).ok()?))
         }
         ("int", [argument, Data::Scalar(Some(Value::Integer(kind)))]) => {
             let kind = u8::try_from(*kind).unwrap_or(0);

@@ -17,8 +17,6 @@ pub(crate) fn scan_text(read: &InternalRead, text: &[u8]) -> Option<(usize, Scan
     };
     let mut cursor = Cursor::new(std::io::Cursor::new([text, b"\n"].concat()));
     let (mut list, mut formatted) = (ListReader::new(false), FormattedReader::new());
-    list.restart(false);
-    formatted.restart(false, false);
     let mut last = None;
     for (index, &(_, data_type)) in read.items.iter().enumerate() {
         last = Some(match &format {

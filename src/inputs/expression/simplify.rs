@@ -4,7 +4,6 @@ use super::tree::{DataExpression, DataOperator, DataVariable};
 use super::types::type_of;
 use super::value::{DataType, Value};
 
-/// Simplifies a condition.
 pub(crate) fn simplified(condition: &DataExpression, variables: &[DataVariable]) -> DataExpression {
     Simplifier { variables }.simplify_condition(condition)
 }
@@ -21,19 +20,13 @@ struct Simplifier<'v> {
 
 impl Simplifier<'_> {
     fn simplify_condition(&self, expression: &DataExpression) -> DataExpression {
+        let simplify = |part| self.simplify_condition(part);
         match expression {
-            DataExpression::And(parts) => parts.iter().fold(DataExpression::logical(true), |conjunction, part| {
-                conjunction.and(self.simplify_condition(part))
-            }),
-            DataExpression::Or(parts) => {
-                let joined = parts.iter().fold(DataExpression::logical(false), |disjunction, part| {
-                    disjunction.or(self.simplify_condition(part))
-                });
-                match joined {
-                    DataExpression::Or(parts) => self.disjunction(parts),
-                    expression => expression,
-                }
-            }
+            DataExpression::And(parts) => DataExpression::conjunction(parts.iter().map(simplify)),
+            DataExpression::Or(parts) => match DataExpression::disjunction(parts.iter().map(simplify)) {
+                DataExpression::Or(parts) => self.disjunction(parts),
+                expression => expression,
+            },
             DataExpression::All { variable, lower, upper, step, condition } => DataExpression::All {
                 variable: *variable,
                 lower: Box::new(self.fold_sums(lower)),
@@ -131,70 +124,43 @@ impl Simplifier<'_> {
         let mut operands: Vec<Option<DataExpression>> = parts.iter().cloned().map(Some).collect();
         for (index, term_ranges) in ranges.iter().enumerate() {
             let Some((term, own_ranges)) = term_ranges else { continue };
-            let siblings: Vec<usize> = (0..parts.len())
-                .filter(|&candidate| ranges[candidate].as_ref().is_some_and(|(other_term, _)| other_term == term))
-                .collect();
-            let merged_ranges = union(
-                siblings
-                    .iter()
-                    .filter_map(|&sibling| ranges[sibling].as_ref())
-                    .flat_map(|sibling_entry| sibling_entry.1.clone()),
-            );
+            let has_same_term = |other: usize| match &ranges[other] {
+                Some((other_term, other_ranges)) if other_term == term => Some((other, other_ranges)),
+                _ => None,
+            };
+            let siblings: Vec<(usize, &Ranges)> = (0..parts.len()).filter_map(has_same_term).collect();
+            let merged_ranges = union(siblings.iter().flat_map(|(_, ranges)| ranges.iter().copied()));
             if merged_ranges == [(NEGATIVE_INFINITY, POSITIVE_INFINITY)] {
                 return DataExpression::logical(true);
             }
-            if siblings.first() == Some(&index) && siblings.len() > 1 {
+            if siblings.len() > 1 && siblings[0].0 == index {
                 // One alternative may cover all the others. Otherwise a single new comparison may.
-                let covering_sibling = siblings.iter().find(|&&sibling| {
-                    ranges[sibling].as_ref().is_some_and(|(_, sibling_ranges)| *sibling_ranges == merged_ranges)
-                });
-                let replacement = covering_sibling
-                    .map(|&sibling| parts[sibling].clone())
-                    .or_else(|| comparison_for_ranges(term, &merged_ranges));
-                if let Some(replacement) = replacement {
-                    siblings.iter().for_each(|&sibling| operands[sibling] = None);
+                let covering = siblings.iter().find(|(_, ranges)| **ranges == merged_ranges);
+                let covering = covering.map(|&(sibling, _)| parts[sibling].clone());
+                if let Some(replacement) = covering.or_else(|| comparison_for_ranges(term, &merged_ranges)) {
+                    siblings.iter().for_each(|&(sibling, _)| operands[sibling] = None);
                     operands[index] = Some(replacement);
                     continue;
                 }
             }
-            let is_implied =
-                siblings.iter().filter(|&&sibling| sibling != index && operands[sibling].is_some()).any(|&sibling| {
-                    ranges[sibling].as_ref().is_some_and(|(_, sibling_ranges)| {
-                        let is_within = |range: &(i128, i128)| {
-                            sibling_ranges
-                                .iter()
-                                .any(|sibling_range| sibling_range.0 <= range.0 && range.1 <= sibling_range.1)
-                        };
-                        own_ranges.iter().all(is_within)
-                    })
-                });
-            if is_implied {
+            let covers = |outer: &Ranges| {
+                own_ranges.iter().all(|own| outer.iter().any(|range| range.0 <= own.0 && own.1 <= range.1))
+            };
+            if siblings.iter().any(|&(other, ranges)| other != index && operands[other].is_some() && covers(ranges)) {
                 operands[index] = None;
             }
         }
         let is_implied = |part: &DataExpression| parts.iter().any(|other_part| implies_inequality(part, other_part));
-        let operands = operands.into_iter().flatten().filter(|part| !is_implied(part));
-        operands.fold(DataExpression::logical(false), DataExpression::or)
+        DataExpression::disjunction(operands.into_iter().flatten().filter(|part| !is_implied(part)))
     }
 }
 
-/// Returns whether `equality` is `x == 'a'` and `inequality` is `x /= 'b'` for two different strings, so that `equality` implies
-/// `inequality`.
+/// Returns whether `equality` is `x == 'a'` and `inequality` is `x /= 'b'` for two different strings.
 fn implies_inequality(equality: &DataExpression, inequality: &DataExpression) -> bool {
-    let (
-        DataExpression::Binary(DataOperator::Equal, left, right),
-        DataExpression::Binary(DataOperator::NotEqual, other_left, other_right),
-    ) = (equality, inequality)
-    else {
-        return false;
-    };
-    match (right.as_ref(), other_right.as_ref()) {
-        (
-            DataExpression::Constant(Value::Character(right)),
-            DataExpression::Constant(Value::Character(other_right)),
-        ) => left == other_left && right != other_right,
-        _ => false,
-    }
+    let DataExpression::Binary(DataOperator::Equal, left, right) = equality else { return false };
+    let DataExpression::Binary(DataOperator::NotEqual, other_left, other_right) = inequality else { return false };
+    let is_string = |operand: &DataExpression| matches!(operand, DataExpression::Constant(Value::Character(_)));
+    is_string(right) && is_string(other_right) && left == other_left && right != other_right
 }
 
 /// Merges ranges into as few as possible.

@@ -4,9 +4,9 @@ use camfort_syntax::print::BindingStrength;
 
 use super::tree::{CONCATENATE, DataExpression, DataOperator, DataSubscript, DataVariable, DataVariableId};
 
-/// Formats an expression. With `is_loose`, a negated comparison is written as its opposite, ignoring NaNs.
-pub(crate) fn expression_text(expression: &DataExpression, variables: &[DataVariable], is_loose: bool) -> String {
-    Printer { variables, ignores_nan: is_loose }.text(expression, BindingStrength::Equivalence)
+/// Formats an expression. With `ignores_nan`, a negated comparison is written as its opposite.
+pub(crate) fn expression_text(expression: &DataExpression, variables: &[DataVariable], ignores_nan: bool) -> String {
+    Printer { variables, ignores_nan }.plain_text(expression)
 }
 
 struct Printer<'v> {
@@ -24,78 +24,61 @@ impl Printer<'_> {
         if strength < outer_strength { format!("({text})") } else { text }
     }
 
-    fn list_text(&self, parts: &[DataExpression]) -> String {
-        parts.iter().map(|part| self.text(part, BindingStrength::Equivalence)).collect::<Vec<_>>().join(", ")
+    /// Formats an expression where it needs no parentheses.
+    fn plain_text(&self, expression: &DataExpression) -> String {
+        self.text(expression, BindingStrength::Equivalence)
     }
 
-    fn joined_text(
-        &self,
-        parts: &[DataExpression],
-        word: &str,
-        strength: BindingStrength,
-    ) -> (String, BindingStrength) {
-        let parts: Vec<String> = parts.iter().map(|part| self.text(part, strength)).collect();
-        (parts.join(word), strength)
+    fn list_text(&self, parts: &[DataExpression]) -> String {
+        parts.iter().map(|part| self.plain_text(part)).collect::<Vec<_>>().join(", ")
     }
 
     fn text_with_strength(&self, expression: &DataExpression) -> (String, BindingStrength) {
-        match expression {
-            DataExpression::Constant(value) => {
-                let text = value.to_string();
-                let strength = if text.starts_with('-') { BindingStrength::Sum } else { BindingStrength::Primary };
-                (text, strength)
-            }
-            DataExpression::Variable(variable) => (self.name(*variable).to_owned(), BindingStrength::Primary),
-            DataExpression::Element(variable, subscripts) => {
-                let subscripts: Vec<_> =
-                    subscripts.iter().map(|subscript| self.text(subscript, BindingStrength::Equivalence)).collect();
-                (subscripted(self.name(*variable), &subscripts), BindingStrength::Primary)
-            }
-            DataExpression::Section(variable, subscripts) => {
+        let joined = |parts: &[DataExpression], word: &str, strength: BindingStrength| {
+            (parts.iter().map(|part| self.text(part, strength)).collect::<Vec<_>>().join(word), strength)
+        };
+        let primary = match expression {
+            DataExpression::Constant(value) => match value.to_string() {
+                text if text.starts_with('-') => return (text, BindingStrength::Sum),
+                text => text,
+            },
+            DataExpression::Variable(variable) => self.name(*variable).to_owned(),
+            DataExpression::Element(array, subscripts) => subscripted(self.name(*array), &self.list_text(subscripts)),
+            DataExpression::Section(array, subscripts) => {
                 let subscripts: Vec<_> = subscripts.iter().map(|subscript| self.subscript_text(subscript)).collect();
-                (subscripted(self.name(*variable), &subscripts), BindingStrength::Primary)
+                subscripted(self.name(*array), &subscripts.join(", "))
             }
             DataExpression::Substring(parent, from, to) => {
-                let parent = self.text(parent, BindingStrength::Primary);
-                let from = self.text(from, BindingStrength::Equivalence);
-                let to = to.as_ref().map_or(String::new(), |to| self.text(to, BindingStrength::Equivalence));
-                (format!("{parent}({from}:{to})"), BindingStrength::Primary)
+                let to = to.as_ref().map_or(String::new(), |to| self.plain_text(to));
+                format!("{}({}:{to})", self.text(parent, BindingStrength::Primary), self.plain_text(from))
             }
-            DataExpression::Not(operand) => self.negation_text(operand),
+            DataExpression::Not(operand) => return self.negation_text(operand),
             DataExpression::Negate(operand) => {
-                (format!("-{}", self.text(operand, BindingStrength::Product)), BindingStrength::Sum)
+                return (format!("-{}", self.text(operand, BindingStrength::Product)), BindingStrength::Sum);
             }
-            DataExpression::Binary(operator, left, right) => self.operation_text(*operator, left, right),
-            DataExpression::And(parts) => self.joined_text(parts, " .and. ", BindingStrength::And),
-            DataExpression::Or(parts) => self.joined_text(parts, " .or. ", BindingStrength::Or),
+            DataExpression::Binary(operator, left, right) => return self.operation_text(*operator, left, right),
+            DataExpression::And(parts) => return joined(parts, " .and. ", BindingStrength::And),
+            DataExpression::Or(parts) => return joined(parts, " .or. ", BindingStrength::Or),
             DataExpression::Call(name, arguments) if name == CONCATENATE => {
-                let operands =
-                    arguments.iter().step_by(2).map(|operand| self.text(operand, BindingStrength::Concatenation));
-                (operands.collect::<Vec<_>>().join("//"), BindingStrength::Sum)
+                let operands = arguments.iter().step_by(2).map(|part| self.text(part, BindingStrength::Concatenation));
+                return (operands.collect::<Vec<_>>().join("//"), BindingStrength::Sum);
             }
             DataExpression::FromText(read) => {
                 let name = if read.is_status { "iostat" } else { "read" };
                 let format = read.format.as_ref().map_or("*".to_owned(), |format| format!("'{format}'"));
                 let items: Vec<&str> = read.items.iter().map(|(item, _)| item.as_str()).collect();
-                let text = self.text(&read.text, BindingStrength::Equivalence);
-                (format!("{name}({text}, {format}, {})", items.join(", ")), BindingStrength::Primary)
+                format!("{name}({}, {format}, {})", self.plain_text(&read.text), items.join(", "))
             }
-            DataExpression::Call(name, arguments) => {
-                (format!("{name}({})", self.list_text(arguments)), BindingStrength::Primary)
-            }
-            DataExpression::Array(parts) => (format!("[{}]", self.list_text(parts)), BindingStrength::Primary),
+            DataExpression::Call(name, arguments) => format!("{name}({})", self.list_text(arguments)),
+            DataExpression::Array(parts) => format!("[{}]", self.list_text(parts)),
             DataExpression::All { variable, lower, upper, step, condition } => {
-                let inner = self.text(condition, BindingStrength::Equivalence);
-                let (lower, upper) =
-                    (self.text(lower, BindingStrength::Equivalence), self.text(upper, BindingStrength::Equivalence));
+                let [inner, lower, upper] = [condition, lower, upper].map(|part| self.plain_text(part));
                 let step = if *step == 1 { String::new() } else { format!(", {step}") };
-                (
-                    format!("all([({inner}, {} = {lower}, {upper}{step})])", self.name(*variable)),
-                    BindingStrength::Primary,
-                )
+                format!("all([({inner}, {} = {lower}, {upper}{step})])", self.name(*variable))
             }
-            DataExpression::Unknown => ("?".to_owned(), BindingStrength::Primary),
-        }
+            DataExpression::Unknown => "?".to_owned(),
+        };
+        (primary, BindingStrength::Primary)
     }
 
     fn negation_text(&self, operand: &DataExpression) -> (String, BindingStrength) {
@@ -136,11 +119,10 @@ impl Printer<'_> {
 
     fn subscript_text(&self, subscript: &DataSubscript) -> String {
         match subscript {
-            DataSubscript::Index(index) => self.text(index, BindingStrength::Equivalence),
+            DataSubscript::Index(index) => self.plain_text(index),
             DataSubscript::Range(lower, upper, step) => {
-                let text = |part: &Option<DataExpression>| {
-                    part.as_ref().map_or(String::new(), |part| self.text(part, BindingStrength::Equivalence))
-                };
+                let text =
+                    |part: &Option<DataExpression>| part.as_ref().map_or(String::new(), |part| self.plain_text(part));
                 let step =
                     step.as_ref().map_or(String::new(), |step| format!(":{}", self.text(step, BindingStrength::Sum)));
                 format!("{}:{}{step}", text(lower), text(upper))
@@ -151,8 +133,7 @@ impl Printer<'_> {
 
 /// Formats a name with subscripts. For a component of an array of structures, the subscripts follow the structure's
 /// name: `s(i)%x`.
-fn subscripted(name: &str, subscripts: &[String]) -> String {
-    let list = subscripts.join(", ");
+fn subscripted(name: &str, list: &str) -> String {
     match name.split_once("()") {
         Some((before, after)) => format!("{before}({list}){after}"),
         None => format!("{name}({list})"),

@@ -167,9 +167,7 @@ impl DataOperator {
             | DataOperator::Subtract
             | DataOperator::Multiply
             | DataOperator::Divide
-            | DataOperator::Power => {
-                return None;
-            }
+            | DataOperator::Power => return None,
         })
     }
 
@@ -222,11 +220,9 @@ impl DataExpression {
 
     /// Builds a binary operation, folding it if both operands are small integers.
     pub fn binary(operator: DataOperator, left: DataExpression, right: DataExpression) -> Self {
-        if let (
-            DataExpression::Constant(Value::Integer(left_value)),
-            DataExpression::Constant(Value::Integer(right_value)),
-        ) = (&left, &right)
-            && let Some(value) = fold_integers(operator, *left_value, *right_value)
+        if let DataExpression::Constant(Value::Integer(left)) = left
+            && let DataExpression::Constant(Value::Integer(right)) = right
+            && let Some(value) = fold_integers(operator, left, right)
         {
             return DataExpression::Constant(value);
         }
@@ -239,6 +235,14 @@ impl DataExpression {
 
     pub fn or(self, other: DataExpression) -> Self {
         Self::connective(self, other, false)
+    }
+
+    pub(crate) fn conjunction(parts: impl IntoIterator<Item = DataExpression>) -> Self {
+        parts.into_iter().fold(Self::logical(true), Self::and)
+    }
+
+    pub(crate) fn disjunction(parts: impl IntoIterator<Item = DataExpression>) -> Self {
+        parts.into_iter().fold(Self::logical(false), Self::or)
     }
 
     /// Builds a conjunction or disjunction without neutral or repeated operands.
@@ -284,12 +288,8 @@ impl DataExpression {
         match self {
             DataExpression::Constant(Value::Logical(value)) => DataExpression::logical(!value),
             DataExpression::Not(operand) => *operand,
-            DataExpression::And(parts) => {
-                parts.into_iter().fold(DataExpression::logical(false), |disjunction, part| disjunction.or(part.not()))
-            }
-            DataExpression::Or(parts) => {
-                parts.into_iter().fold(DataExpression::logical(true), |conjunction, part| conjunction.and(part.not()))
-            }
+            DataExpression::And(parts) => Self::disjunction(parts.into_iter().map(Self::not)),
+            DataExpression::Or(parts) => Self::conjunction(parts.into_iter().map(Self::not)),
             DataExpression::Binary(operator @ (DataOperator::Equal | DataOperator::NotEqual), left, right) => {
                 // These two are opposites for NaN, too.
                 DataExpression::Binary(operator.opposite().unwrap_or(operator), left, right)
@@ -310,12 +310,8 @@ impl DataExpression {
             }
             (DataExpression::Not(operand), _) => **operand == *other,
             (DataExpression::Binary(operator @ (DataOperator::Equal | DataOperator::NotEqual), left, right), _) => {
-                match other {
-                    DataExpression::Binary(opposite, first, second) => {
-                        operator.opposite() == Some(*opposite) && left == first && right == second
-                    }
-                    _ => false,
-                }
+                let DataExpression::Binary(opposite, first, second) = other else { return false };
+                operator.opposite() == Some(*opposite) && left == first && right == second
             }
             (DataExpression::Unknown, _) => *other == DataExpression::Unknown,
             (_, DataExpression::Not(operand)) => *self == **operand,
@@ -323,7 +319,6 @@ impl DataExpression {
         }
     }
 
-    /// Splits the expression into its conjuncts.
     pub fn conjuncts(self) -> Vec<DataExpression> {
         match self {
             DataExpression::And(parts) => parts,
@@ -386,9 +381,7 @@ impl DataExpression {
     /// Returns whether the expression or any subexpression satisfies `test`.
     fn any_node(&self, test: &dyn Fn(&DataExpression) -> bool) -> bool {
         let mut has_match = test(self);
-        if !has_match {
-            self.for_each_operand(&mut |part| has_match = has_match || part.any_node(test));
-        }
+        self.for_each_operand(&mut |part| has_match = has_match || part.any_node(test));
         has_match
     }
 
@@ -397,7 +390,6 @@ impl DataExpression {
         self.any_node(&|node| node.root_variable().is_some_and(predicate))
     }
 
-    /// Returns whether any part of the expression is unknown.
     pub fn has_unknown(&self) -> bool {
         self.any_node(&|node| matches!(node, DataExpression::Unknown))
     }
@@ -438,12 +430,8 @@ impl DataExpression {
             DataExpression::Binary(operator, left, right) => {
                 DataExpression::binary(*operator, rewrite(left), rewrite(right))
             }
-            DataExpression::And(parts) => parts
-                .iter()
-                .fold(DataExpression::logical(true), |conjunction, part| conjunction.and(part.replaced(replace))),
-            DataExpression::Or(parts) => parts
-                .iter()
-                .fold(DataExpression::logical(false), |disjunction, part| disjunction.or(part.replaced(replace))),
+            DataExpression::And(parts) => Self::conjunction(parts.iter().map(rewrite)),
+            DataExpression::Or(parts) => Self::disjunction(parts.iter().map(rewrite)),
             DataExpression::Call(name, parts) => {
                 DataExpression::Call(name.clone(), parts.iter().map(rewrite).collect())
             }

@@ -27,21 +27,14 @@ pub(crate) fn type_of(expression: &DataExpression, variables: &[DataVariable]) -
             | DataOperator::Subtract
             | DataOperator::Multiply
             | DataOperator::Divide
-            | DataOperator::Power => {
-                let (left, right) = (type_of(left, variables)?, type_of(right, variables)?);
-                Some(match (left, right) {
-                    (DataType::Integer(left_kind), DataType::Integer(right_kind)) => {
-                        DataType::Integer(left_kind.max(right_kind))
-                    }
-                    (DataType::Real(left_kind), DataType::Real(right_kind)) => {
-                        DataType::Real(left_kind.max(right_kind))
-                    }
-                    (DataType::Real(kind), DataType::Integer(_)) | (DataType::Integer(_), DataType::Real(kind)) => {
-                        DataType::Real(kind)
-                    }
-                    _ => return None,
-                })
-            }
+            | DataOperator::Power => match (type_of(left, variables)?, type_of(right, variables)?) {
+                (DataType::Integer(left), DataType::Integer(right)) => Some(DataType::Integer(left.max(right))),
+                (DataType::Real(left), DataType::Real(right)) => Some(DataType::Real(left.max(right))),
+                (real @ DataType::Real(_), DataType::Integer(_)) | (DataType::Integer(_), real @ DataType::Real(_)) => {
+                    Some(real)
+                }
+                _ => None,
+            },
             _ => Some(DataType::Logical(4)),
         },
         DataExpression::Array(parts) => type_of(parts.first()?, variables),

@@ -92,20 +92,16 @@ impl fmt::Display for Value {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Value::Integer(value) => write!(f, "{value}"),
-            Value::Real(value, 8) => write!(f, "{}", with_exponent_letter(format!("{value:?}"), 'd')),
+            Value::Real(value, 8) => match format!("{value:?}") {
+                text if text.contains('e') => f.write_str(&text.replace('e', "d")),
+                text => write!(f, "{text}d0"),
+            },
             Value::Real(value, _) => write!(f, "{:?}", *value as f32),
-            Value::Complex(re, im, kind) => {
-                write!(f, "({}, {})", Value::Real(*re, *kind), Value::Real(*im, *kind))
-            }
+            Value::Complex(re, im, kind) => write!(f, "({}, {})", Value::Real(*re, *kind), Value::Real(*im, *kind)),
             Value::Logical(value) => f.write_str(if *value { ".true." } else { ".false." }),
             Value::Character(bytes) => write!(f, "'{}'", String::from_utf8_lossy(bytes).replace('\'', "''")),
         }
     }
-}
-
-/// Formats a real constant with the given exponent letter.
-fn with_exponent_letter(text: String, letter: char) -> String {
-    if text.contains('e') { text.replace('e', &letter.to_string()) } else { format!("{text}{letter}0") }
 }
 
 /// Removes trailing blanks.

@@ -19,7 +19,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::code::{
     CodeLine, CodeNodeId, DoLoop, NodeKind, ReadStatement, base_variable, changed_variables, defined_variables,
-    nodes_reaching, successors,
+    nodes_reaching, successors, topological_order,
 };
 use crate::evaluate::{DataEvaluator, Store};
 use crate::expression::{DataExpression, DataOperator, DataVariableId, Value, converted, simplified};
@@ -73,59 +73,39 @@ struct LoopEffects {
 
 impl<'p> ProgramFlow<'p> {
     pub(crate) fn new(program: &'p InlinedProgram) -> Self {
-        let order = program.topological_order();
+        let order = topological_order(&program.nodes, program.entry);
         let mut predecessors = vec![Vec::new(); program.nodes.len()];
         for &node in &order {
             for next in successors(&program.nodes[node].kind) {
                 predecessors[next].push(node);
             }
         }
-        let mut is_dead = vec![false; program.nodes.len()];
+        let mut always_fails = vec![false; program.nodes.len()];
         let mut pending: Vec<CodeNodeId> =
             order.iter().copied().filter(|&node| matches!(program.nodes[node].kind, NodeKind::Fail(_))).collect();
         while let Some(node) = pending.pop() {
-            if std::mem::replace(&mut is_dead[node], true) {
+            if std::mem::replace(&mut always_fails[node], true) {
                 continue;
             }
             for &before in &predecessors[node] {
                 let kind = &program.nodes[before].kind;
                 let is_read = matches!(kind, NodeKind::Read(_));
-                if !is_read && successors(kind).iter().all(|&next| is_dead[next]) {
+                if !is_read && successors(kind).iter().all(|&next| always_fails[next]) {
                     pending.push(before);
                 }
             }
         }
         let mut position = vec![0; program.nodes.len()];
         order.iter().enumerate().for_each(|(index, &node)| position[node] = index);
-        let is_end = vec![false; program.nodes.len()];
-        let mut flow = ProgramFlow {
-            program,
-            order,
-            position,
-            always_fails: is_dead,
-            is_end_of_input: is_end,
-            predecessors,
-            loops: FxHashMap::default(),
-        };
-        flow.find_ends_of_input();
+        let reads = |node: &CodeNodeId| matches!(program.nodes[*node].kind, NodeKind::Read(_) | NodeKind::Unmodelled);
+        let before_reads = nodes_reaching(&predecessors, order.iter().copied().filter(reads).collect(), &|_| true);
+        let mut is_end_of_input = vec![false; program.nodes.len()];
+        order.iter().for_each(|&node| is_end_of_input[node] = !before_reads.contains(&node));
+        let loops = FxHashMap::default();
+        let mut flow = ProgramFlow { program, order, position, always_fails, is_end_of_input, predecessors, loops };
         let is_loop = |node: &&CodeNodeId| matches!(program.nodes[**node].kind, NodeKind::Do(_));
         flow.loops = flow.order.iter().filter(is_loop).map(|&head| (head, flow.loop_effects(head))).collect();
         flow
-    }
-
-    fn find_ends_of_input(&mut self) {
-        let nodes = &self.program.nodes;
-        let reads = |node: &&CodeNodeId| matches!(nodes[**node].kind, NodeKind::Read(_) | NodeKind::Unmodelled);
-        let targets: Vec<CodeNodeId> = self.order.iter().filter(reads).copied().collect();
-        let before = self.nodes_reaching(&targets, None);
-        for &node in &self.order {
-            self.is_end_of_input[node] = !before.contains(&node);
-        }
-    }
-
-    /// Returns the nodes from which `targets` can be reached without passing `barrier`.
-    pub(crate) fn nodes_reaching(&self, targets: &[CodeNodeId], barrier: Option<CodeNodeId>) -> FxHashSet<CodeNodeId> {
-        nodes_reaching(&self.predecessors, targets.to_vec(), &|node| Some(node) != barrier)
     }
 
     /// Returns the nodes whose preconditions depend on the precondition of `node`. These are the predecessors of `node`
@@ -136,33 +116,26 @@ impl<'p> ProgramFlow<'p> {
 
     /// Returns the nodes that lead back to the head of a DO loop.
     fn back_edge_sources(&self, head: CodeNodeId) -> impl Iterator<Item = CodeNodeId> {
-        let is_again =
+        let is_back_edge =
             move |node: &CodeNodeId| matches!(self.program.nodes[*node].kind, NodeKind::LoopBack(to) if to == head);
-        self.predecessors[head].iter().copied().filter(is_again)
+        self.predecessors[head].iter().copied().filter(is_back_edge)
     }
 
-    /// Analyses the body of a DO loop.
     fn loop_effects(&self, head: CodeNodeId) -> LoopEffects {
-        let latches: Vec<CodeNodeId> = self.back_edge_sources(head).collect();
-        let nodes = self.nodes_reaching(&latches, Some(head));
+        let nodes = nodes_reaching(&self.predecessors, self.back_edge_sources(head).collect(), &|node| node != head);
         let leaves = |node: &CodeNodeId| {
             let next = successors(&self.program.nodes[*node].kind);
             next.iter().any(|next| *next != head && !nodes.contains(next) && !self.always_fails[*next])
         };
-        let may_be_left = nodes.iter().any(leaves);
-        LoopEffects {
-            reads: self.has_reads(&nodes),
-            changed_variables: self.changed_variables(&nodes),
-            has_early_exit: may_be_left,
-        }
+        let has_early_exit = nodes.iter().any(leaves);
+        LoopEffects { reads: self.has_reads(&nodes), changed_variables: self.changed_variables(&nodes), has_early_exit }
     }
 
     /// Returns whether the body of a DO loop reads or repositions a file.
     pub(crate) fn loop_has_reads(&self, head: CodeNodeId) -> bool {
-        self.loops.get(&head).is_some_and(|rounds| rounds.reads)
+        self.loops.get(&head).is_some_and(|effects| effects.reads)
     }
 
-    /// Returns the variables that the given nodes may change.
     pub(crate) fn changed_variables(&self, nodes: &FxHashSet<CodeNodeId>) -> FxHashSet<DataVariableId> {
         nodes.iter().flat_map(|&node| changed_variables(&self.program.nodes[node].kind)).collect()
     }
@@ -177,19 +150,18 @@ impl<'p> ProgramFlow<'p> {
         })
     }
 
-    /// Returns each source line at which the program may fail, with the failing nodes on that line. A line with several
-    /// messages is listed once for each message.
-    fn failures(&self) -> Vec<(CodeLine, Vec<CodeNodeId>)> {
-        let mut failures: Vec<(CodeLine, Vec<CodeNodeId>)> = Vec::new();
+    /// Groups the failing nodes by their source line and message.
+    fn failures(&self) -> Vec<(CodeLine, &str, Vec<CodeNodeId>)> {
+        let mut failures = Vec::new();
         let mut failure_indices: FxHashMap<(CodeLine, &str), usize> = FxHashMap::default();
         for &node in &self.order {
             let NodeKind::Fail(message) = &self.program.nodes[node].kind else { continue };
             let site = self.program.nodes[node].site;
             let index = *failure_indices.entry((site, message)).or_insert_with(|| {
-                failures.push((site, Vec::new()));
+                failures.push((site, message.as_str(), Vec::new()));
                 failures.len() - 1
             });
-            failures[index].1.push(node);
+            failures[index].2.push(node);
         }
         failures
     }
@@ -212,14 +184,10 @@ impl<'p> ProgramFlow<'p> {
     pub(crate) fn conditions_by_read(&self, approximate: bool) -> ConditionsByRead {
         let mut needs = ConditionsByRead::default();
         let after_reads = self.reachable_from_reads();
-        for (site, nodes) in self.failures() {
+        for (site, message, nodes) in self.failures() {
             if !nodes.iter().any(|&node| after_reads.contains(node)) {
                 continue;
             }
-            let message = match &self.program.nodes[nodes[0]].kind {
-                NodeKind::Fail(message) => message.clone(),
-                _ => String::new(),
-            };
             for (read, conditions) in FailurePropagation::propagate(self, &nodes, &after_reads, approximate) {
                 let requirements = needs.entry(read).or_default();
                 for condition in conditions {
@@ -229,7 +197,7 @@ impl<'p> ProgramFlow<'p> {
                         .filter(|condition| !is_approximate || approximate && may_evaluate_to(condition, false));
                     let condition = condition.map(|condition| simplified(&condition, &self.program.variables));
                     let Some(condition) = condition.filter(|condition| !always_holds(condition)) else { continue };
-                    let requirement = DataCondition { condition, site, message: message.clone(), is_approximate };
+                    let requirement = DataCondition { condition, site, message: message.to_owned(), is_approximate };
                     if !requirements.contains(&requirement) {
                         requirements.push(requirement);
                     }
@@ -267,14 +235,9 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
         after_reads: &FixedBitSet,
         approximate: bool,
     ) -> BTreeMap<CodeNodeId, Vec<DataExpression>> {
-        let true_condition = Rc::new(DataExpression::logical(true));
-        let mut backward = FailurePropagation {
-            flow,
-            targets,
-            conditions: FxHashMap::default(),
-            read_conditions: BTreeMap::new(),
-            always_true: true_condition,
-        };
+        let always_true = Rc::new(DataExpression::logical(true));
+        let (conditions, read_conditions) = Default::default();
+        let mut backward = FailurePropagation { flow, targets, conditions, read_conditions, always_true };
         let mut next_pass: BTreeSet<usize> = targets.iter().map(|&node| flow.position[node]).collect();
         for _ in 0..MAX_PASSES {
             let mut pending = std::mem::take(&mut next_pass);
@@ -282,11 +245,8 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
                 let node = flow.order[position];
                 if after_reads.contains(node) && backward.update(node, approximate) {
                     for before in flow.dependent_nodes(node).map(|before| flow.position[before]) {
-                        if before < position {
-                            pending.insert(before)
-                        } else {
-                            next_pass.insert(before)
-                        };
+                        let pass = if before < position { &mut pending } else { &mut next_pass };
+                        pass.insert(before);
                     }
                 }
             }
@@ -354,9 +314,10 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
             return after;
         }
         let declaration = &variables[variable.index()];
-        let value = match value {
-            _ if declaration.is_opaque => DataExpression::Unknown,
-            value => converted(value, declaration.data_type, variables),
+        let value = if declaration.is_opaque {
+            DataExpression::Unknown
+        } else {
+            converted(value, declaration.data_type, variables)
         };
         Rc::new(match target {
             DataExpression::Variable(_) if declaration.bounds.is_empty() => after.with_value(variable, &value),
@@ -392,18 +353,13 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
         }
         if !self.flow.always_fails[then_node] && !self.flow.always_fails[else_node] {
             // A conjunct that both branches need is needed unconditionally.
-            let [first, second] =
-                [first, second].map(|branch_condition| Rc::unwrap_or_clone(branch_condition).conjuncts());
+            let [first, second] = [first, second].map(|side| Rc::unwrap_or_clone(side).conjuncts());
             let then_conjuncts = first.iter().map(|conjunct| {
                 if second.contains(conjunct) { conjunct.clone() } else { guarded(|| condition.clone().not(), conjunct) }
             });
-            let else_conjuncts = second
-                .iter()
-                .filter(|conjunct| !first.contains(conjunct))
-                .map(|conjunct| guarded(|| condition.clone(), conjunct));
-            return Rc::new(
-                then_conjuncts.chain(else_conjuncts).fold(DataExpression::logical(true), DataExpression::and),
-            );
+            let else_only = second.iter().filter(|conjunct| !first.contains(conjunct));
+            let else_conjuncts = else_only.map(|conjunct| guarded(|| condition.clone(), conjunct));
+            return Rc::new(DataExpression::conjunction(then_conjuncts.chain(else_conjuncts)));
         }
         // Code after another site's failure is unreachable, so the path that avoids it needs no guard.
         let first = match self.flow.always_fails[else_node] {
@@ -418,30 +374,29 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
         Rc::new(first.and(second))
     }
 
-    /// Returns the condition that must hold before a DO loop.
     fn before_loop(&self, head: CodeNodeId, do_loop: &DoLoop) -> DataExpression {
         let is_loop_variable = |variable: DataVariableId| variable == do_loop.variable;
         if do_loop.lower.mentions(&is_loop_variable) || do_loop.upper.mentions(&is_loop_variable) {
             return DataExpression::logical(true);
         }
-        let Some(rounds) = self.flow.loops.get(&head) else { return DataExpression::logical(true) };
+        let Some(effects) = self.flow.loops.get(&head) else { return DataExpression::logical(true) };
         let Some(step) = do_loop.step else { return DataExpression::logical(true) };
         let compare = if step > 0 { DataOperator::LessEqual } else { DataOperator::GreaterEqual };
         let runs = || DataExpression::binary(compare, do_loop.lower.clone(), do_loop.upper.clone());
         let (body, after) = (self.condition_before(do_loop.body), self.condition_before(do_loop.after));
-        if rounds.reads {
+        if effects.reads {
             let first = body.with_value(do_loop.variable, &do_loop.lower);
             return guarded(|| runs().not(), &first)
                 .and(guarded(runs, &after.with_value(do_loop.variable, &do_loop.lower)));
         }
-        let is_changed = |variable: DataVariableId| rounds.changed_variables.contains(&variable);
-        let after = if rounds.has_early_exit {
+        let is_changed = |variable: DataVariableId| effects.changed_variables.contains(&variable);
+        let after = if effects.has_early_exit {
             DataExpression::logical(true)
         } else {
             after.with_unknown_variables(&|variable| is_changed(variable) || variable == do_loop.variable)
         };
         let body = body.with_unknown_variables(&|variable| is_changed(variable) && variable != do_loop.variable);
-        let body = if rounds.has_early_exit || is_changed(do_loop.variable) || !body.mentions(&is_loop_variable) {
+        let body = if effects.has_early_exit || is_changed(do_loop.variable) || !body.mentions(&is_loop_variable) {
             guarded(|| runs().not(), &body.with_value(do_loop.variable, &do_loop.lower))
         } else {
             for_all_iterations(do_loop, step, body)
@@ -452,25 +407,20 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
     /// Returns the condition that must hold at the end of an iteration of a loop that reads input.
     fn before_next_iteration(&self, head: CodeNodeId) -> DataExpression {
         let NodeKind::Do(do_loop) = &self.flow.program.nodes[head].kind else { return DataExpression::logical(true) };
-        let rounds = self.flow.loops.get(&head).filter(|rounds| rounds.reads);
-        let (Some(LoopEffects { changed_variables: changed, .. }), Some(step)) = (rounds, do_loop.step) else {
+        let effects = self.flow.loops.get(&head).filter(|effects| effects.reads);
+        let (Some(LoopEffects { changed_variables: changed, .. }), Some(step)) = (effects, do_loop.step) else {
             return DataExpression::logical(true);
         };
         let is_fixed = !do_loop.upper.mentions(&|variable| changed.contains(&variable) || variable == do_loop.variable);
         if !is_fixed || changed.contains(&do_loop.variable) {
             return DataExpression::logical(true);
         }
-        let next = DataExpression::binary(
-            DataOperator::Add,
-            DataExpression::Variable(do_loop.variable),
-            DataExpression::integer(step),
-        );
+        let counter = DataExpression::Variable(do_loop.variable);
+        let next = DataExpression::binary(DataOperator::Add, counter, DataExpression::integer(step));
         let compare = if step > 0 { DataOperator::LessEqual } else { DataOperator::GreaterEqual };
         let runs = || DataExpression::binary(compare, next.clone(), do_loop.upper.clone());
-        let (body, after) = (
-            self.condition_before(do_loop.body).with_value(do_loop.variable, &next),
-            self.condition_before(do_loop.after).with_value(do_loop.variable, &next),
-        );
+        let body = self.condition_before(do_loop.body).with_value(do_loop.variable, &next);
+        let after = self.condition_before(do_loop.after).with_value(do_loop.variable, &next);
         guarded(|| runs().not(), &body).and(guarded(runs, &after))
     }
 
@@ -495,7 +445,7 @@ impl<'f, 'p> FailurePropagation<'f, 'p> {
 
 /// Returns whether a condition is true whatever the input is, for example because it tests only a default value.
 fn always_holds(condition: &DataExpression) -> bool {
-    DataEvaluator { variables: &[], store: &Store::new(&[]), uses_violating_values: true, bound_variable: None }
+    DataEvaluator { variables: &[], store: &Store::new(&[]), uses_violating_values: true, counter: None }
         .evaluate_condition(&condition.with_unknown_variables(&|_| true))
         == Some(true)
 }
@@ -517,23 +467,19 @@ fn guarded(guard: impl FnOnce() -> DataExpression, condition: &DataExpression) -
     if guard.is_logical(true) {
         return guard;
     }
-    let parts = condition.clone().conjuncts().into_iter();
-    parts.fold(DataExpression::logical(true), |conjunction, part| conjunction.and(guard.clone().or(part)))
+    DataExpression::conjunction(condition.clone().conjuncts().into_iter().map(|part| guard.clone().or(part)))
 }
 
 /// Builds the condition that `condition` holds for every value of a loop variable. Each conjunct is quantified
 /// separately.
 fn for_all_iterations(do_loop: &DoLoop, step: i64, condition: DataExpression) -> DataExpression {
-    let parts = condition.conjuncts().into_iter();
-    parts.fold(DataExpression::logical(true), |conjunction, condition| {
-        conjunction.and(DataExpression::All {
-            variable: do_loop.variable,
-            lower: Box::new(do_loop.lower.clone()),
-            upper: Box::new(do_loop.upper.clone()),
-            step,
-            condition: Box::new(condition),
-        })
-    })
+    DataExpression::conjunction(condition.conjuncts().into_iter().map(|condition| DataExpression::All {
+        variable: do_loop.variable,
+        lower: Box::new(do_loop.lower.clone()),
+        upper: Box::new(do_loop.upper.clone()),
+        step,
+        condition: Box::new(condition),
+    }))
 }
 
 /// Drops the unknown alternatives and conjuncts of a condition. Returns `None` if nothing remains.

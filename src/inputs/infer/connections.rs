@@ -128,11 +128,9 @@ impl Connections {
             for &unit in other.units.keys().chain(self.units.keys().filter(|unit| !other.units.contains_key(unit))) {
                 let (own_sources, other_sources) = (self.sources(unit), other.sources(unit));
                 if own_sources != other_sources && !other_sources.is_subset(&own_sources) {
-                    let merged_sources = if own_sources.is_subset(&other_sources) {
-                        other_sources
-                    } else {
-                        Rc::new(&*own_sources | &*other_sources)
-                    };
+                    let is_covered = own_sources.is_subset(&other_sources);
+                    let merged_sources =
+                        if is_covered { other_sources } else { Rc::new(&*own_sources | &*other_sources) };
                     Rc::make_mut(&mut merged.units).insert(unit, merged_sources);
                 }
             }

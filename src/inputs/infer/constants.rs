@@ -44,13 +44,10 @@ impl ConstantState {
         {
             return Some(IoUnit::Symbolic(node, origin_variable));
         }
-        match constant_value(program, unit, &self.values) {
-            Some(Value::Integer(unit)) => Some(IoUnit::Number(unit)),
-            _ => None,
-        }
+        let Value::Integer(number) = constant_value(program, unit, &self.values)? else { return None };
+        Some(IoUnit::Number(number))
     }
 
-    /// Merges the states of two paths.
     fn merge(&self, other: &ConstantState) -> ConstantState {
         ConstantState {
             values: common_entries(&self.values, &other.values),
@@ -182,10 +179,8 @@ pub(super) fn constant_file_name(
     open: &OpenStatement,
     state: &ConstantState,
 ) -> Option<String> {
-    match constant_value(program, open.file.as_ref()?, &state.values)? {
-        Value::Character(text) => Some(String::from_utf8_lossy(&text).into_owned()),
-        _ => None,
-    }
+    let Value::Character(text) = constant_value(program, open.file.as_ref()?, &state.values)? else { return None };
+    Some(String::from_utf8_lossy(&text).into_owned())
 }
 
 /// Computes the known values and unit connections before each node.
@@ -206,23 +201,20 @@ pub(super) fn constant_states(graph: &ProgramFlow<'_>, names: &FileNames) -> Vec
         while let Some(index) = pending.pop_first() {
             let node = order[index];
             let from = &graph.predecessors[node];
-            let is_come_back_to = from.iter().any(|&predecessor| positions[predecessor] >= index);
-            let earlier = before[node].as_ref().filter(|_| is_come_back_to);
+            let has_back_edge = from.iter().any(|&predecessor| positions[predecessor] >= index);
+            let earlier = before[node].as_ref().filter(|_| has_back_edge);
             let mut incoming_states =
                 earlier.into_iter().chain(from.iter().filter_map(|&predecessor| after[predecessor].as_ref()));
             let first = incoming_states.next().cloned().unwrap_or_default();
             let state = incoming_states.fold(first, |state, incoming_state| state.merge(incoming_state));
-            if (from.len() > 1 || is_come_back_to) && before[node].as_ref() == Some(&state) {
+            if (from.len() > 1 || has_back_edge) && before[node].as_ref() == Some(&state) {
                 continue;
             }
             after[node] = Some(flow.state_after(node, state.clone()));
             before[node] = Some(state);
             for next in successors(&program.nodes[node].kind) {
-                if positions[next] > index {
-                    pending.insert(positions[next])
-                } else {
-                    next_pass.insert(positions[next])
-                };
+                let pass = if positions[next] > index { &mut pending } else { &mut next_pass };
+                pass.insert(positions[next]);
             }
         }
         pending = next_pass;
@@ -246,13 +238,9 @@ fn tracked_variables(graph: &ProgramFlow<'_>, with_values: bool) -> Vec<bool> {
                 [&do_loop.lower, &do_loop.upper].into_iter().for_each(|bound| mark(bound, &mut is_relevant))
             }
             NodeKind::Open(open) => {
-                open.unit
-                    .iter()
-                    .chain(open.file.iter().filter(|_| with_values))
-                    .for_each(|specifier| mark(specifier, &mut is_relevant));
-                if let Some(unit) = open.new_unit {
-                    is_relevant[unit.index()] = true;
-                }
+                let specifiers = open.unit.iter().chain(open.file.iter().filter(|_| with_values));
+                specifiers.for_each(|specifier| mark(specifier, &mut is_relevant));
+                open.new_unit.iter().for_each(|unit| is_relevant[unit.index()] = true);
             }
             _ => {}
         }
@@ -288,16 +276,14 @@ pub(super) fn evaluate_with<R>(
     };
     let variables: Vec<DataVariable> =
         used_variables.iter().map(|variable| program.variables[variable.index()].clone()).collect();
-    let mut cells = Store::new(&variables);
+    let mut store = Store::new(&variables);
     for &variable in &used_variables {
-        if let Some(cell) = cells.cell_mut(number(variable), 0) {
+        if let Some(cell) = store.cell_mut(number(variable), 0) {
             cell.value = known_values.get(&variable).cloned();
         }
     }
-    evaluate(
-        &DataEvaluator { variables: &variables, store: &cells, uses_violating_values: true, bound_variable: None },
-        &renamed_by(expression, &number),
-    )
+    let evaluator = DataEvaluator { variables: &variables, store: &store, uses_violating_values: true, counter: None };
+    evaluate(&evaluator, &renamed_by(expression, &number))
 }
 
 /// Returns the value of an expression, if it is constant.
@@ -314,7 +300,5 @@ pub(super) fn constant_value(
     if !is_known || expression.has_unknown() {
         return None;
     }
-    evaluate_with(program, expression, known_values, |evaluator, renamed_expression| {
-        evaluator.evaluate_scalar(renamed_expression)
-    })
+    evaluate_with(program, expression, known_values, |evaluator, renamed| evaluator.evaluate_scalar(renamed))
 }

@@ -11,7 +11,6 @@ use super::conditions::ProgramFlow;
 use super::connections::{ConnectionSource, FileNames, IoUnit};
 use super::constants::{self, ConstantState};
 use crate::code::{CodeNodeId, NodeKind, OpenStatement, Positioning};
-use crate::inline::InlinedProgram;
 use crate::plan::{PlanFile, Step};
 
 /// The input files of a program, and the file that each READ reads.
@@ -26,15 +25,8 @@ pub(super) struct DataFiles {
 
 impl DataFiles {
     pub(super) fn new(flow: &ProgramFlow<'_>, states: &[Option<ConstantState>], names: &FileNames) -> Self {
-        let mut search = FileSearch {
-            flow,
-            states,
-            names,
-            connections: Vec::new(),
-            same_file_parents: Vec::new(),
-            same_name_parents: Vec::new(),
-            reads: Vec::new(),
-        };
+        let (connections, same_file_parents, same_name_parents, reads) = Default::default();
+        let mut search = FileSearch { flow, states, names, connections, same_file_parents, same_name_parents, reads };
         search.join_by_name();
         search.join_by_read();
         search.into_files()
@@ -78,10 +70,6 @@ struct FileSearch<'s, 'p> {
 }
 
 impl FileSearch<'_, '_> {
-    fn program(&self) -> &InlinedProgram {
-        self.flow.program
-    }
-
     fn find(&self, connection: Connection) -> Option<usize> {
         self.connections.iter().position(|candidate| *candidate == connection)
     }
@@ -106,14 +94,13 @@ impl FileSearch<'_, '_> {
 
     fn join(&mut self, left: usize, right: usize) {
         let (left_root, right_root) = (self.root(left), self.root(right));
-        let (first, second) = (left_root.min(right_root), left_root.max(right_root));
-        self.same_file_parents[second] = first;
+        self.same_file_parents[left_root.max(right_root)] = left_root.min(right_root);
     }
 
     fn unit_of_open(&self, node: CodeNodeId, open: &OpenStatement) -> Option<IoUnit> {
         match open.new_unit {
             Some(variable) => Some(IoUnit::Symbolic(node, variable)),
-            None => self.states[node].as_ref()?.unit(self.program(), Some(open.unit.as_ref()?)),
+            None => self.states[node].as_ref()?.unit(self.flow.program, Some(open.unit.as_ref()?)),
         }
     }
 
@@ -207,10 +194,8 @@ impl FileSearch<'_, '_> {
             files.file_by_read.insert(node, file);
         }
         let open_statements = self.opens();
-        let file_of = |node: CodeNodeId| {
-            let index = self.find(Connection::Open(node))?;
-            files_by_root.get(&self.root(index)).copied()
-        };
+        let connected_file = |connection| files_by_root.get(&self.root(self.find(connection)?)).copied();
+        let file_of = |node: CodeNodeId| connected_file(Connection::Open(node));
         let mut names: Vec<BTreeSet<usize>> = vec![BTreeSet::new(); files.files.len()];
         for &(node, open) in &open_statements {
             let Some((file, index)) = file_of(node).zip(self.find(Connection::Open(node))) else { continue };
@@ -221,8 +206,9 @@ impl FileSearch<'_, '_> {
                 plan_file.unit = unit.to_string();
             }
             names[file].insert(self.same_name_parents[index]);
-            let name =
-                self.states[node].as_ref().and_then(|state| constants::constant_file_name(self.program(), open, state));
+            let name = self.states[node]
+                .as_ref()
+                .and_then(|state| constants::constant_file_name(self.flow.program, open, state));
             (plan_file.name, plan_file.expression) = match (names[file].len(), name) {
                 (1, Some(name)) => (Some(name), None),
                 (1, None) => (None, open.file_text.clone()),
@@ -240,12 +226,12 @@ impl FileSearch<'_, '_> {
                 files.steps.extend(step.map(|step| (node, vec![step(file)])));
             }
         }
-        self.add_positioning_steps(&mut files, &files_by_root, &file_of);
+        self.add_positioning_steps(&mut files, &connected_file);
         files
     }
 
-    /// Returns the `Step` variant that describes the effect of an OPEN on its file, if the OPEN has an effect. `has_one_name`
-    /// is true if all OPENs of the file use the same file name.
+    /// Returns the `Step` variant that describes the effect of an OPEN on its file, if it has an effect.
+    /// `has_one_name` is true if all OPENs of the file use the same file name.
     fn open_effect(
         &self,
         node: CodeNodeId,
@@ -256,8 +242,10 @@ impl FileSearch<'_, '_> {
         let state = self.states[node].as_ref()?;
         let unit = self.unit_of_open(node, open)?;
         let before = state.connections.sources(unit);
-        let is_still = |source: &ConnectionSource| matches!(source, ConnectionSource::Open(earlier_open) if opens_same_file(*earlier_open));
-        let is_constant = open.file.is_none() || constants::constant_file_name(self.program(), open, state).is_some();
+        let is_still_open =
+            |source: &ConnectionSource| matches!(source, ConnectionSource::Open(earlier) if opens_same_file(*earlier));
+        let is_constant =
+            open.file.is_none() || constants::constant_file_name(self.flow.program, open, state).is_some();
         let is_known = is_constant || state.connections.earlier_opens(node, self.names).is_some();
         if open.file.is_none() && before.iter().all(|source| matches!(source, ConnectionSource::Open(_))) {
             return None;
@@ -265,25 +253,21 @@ impl FileSearch<'_, '_> {
         if !has_one_name || !is_known {
             return Some(Step::Reopen);
         }
-        if before.iter().any(is_still) {
+        if before.iter().any(is_still_open) {
             // Reopening a file that is still connected does not change its position.
-            let is_certain = before.iter().all(|source| is_still(source) || *source == ConnectionSource::NeverOpened);
+            let is_certain =
+                before.iter().all(|source| is_still_open(source) || *source == ConnectionSource::NeverOpened);
             return if is_certain { None } else { Some(Step::Move) };
         }
         Some(Step::Rewind)
     }
 
     /// Determines the effects of REWIND, BACKSPACE, ENDFILE and WRITE on files.
-    fn add_positioning_steps(
-        &self,
-        files: &mut DataFiles,
-        files_by_root: &BTreeMap<usize, usize>,
-        file_of: &dyn Fn(CodeNodeId) -> Option<usize>,
-    ) {
+    fn add_positioning_steps(&self, files: &mut DataFiles, connected_file: &dyn Fn(Connection) -> Option<usize>) {
         for &node in &self.flow.order {
-            let NodeKind::Position(unit, positioning, _) = &self.program().nodes[node].kind else { continue };
+            let NodeKind::Position(unit, positioning, _) = &self.flow.program.nodes[node].kind else { continue };
             let Some(state) = &self.states[node] else { continue };
-            let Some(unit) = state.unit(self.program(), Some(unit)) else {
+            let Some(unit) = state.unit(self.flow.program, Some(unit)) else {
                 if matches!(positioning, Positioning::Rewind | Positioning::Backspace) {
                     files.steps.insert(node, (0..files.files.len()).map(Step::Move).collect());
                 }
@@ -291,11 +275,8 @@ impl FileSearch<'_, '_> {
             };
             let sources = state.connections.sources(unit);
             let affected_files = sources.iter().filter_map(|&source| match source {
-                ConnectionSource::Open(open) => file_of(open),
-                ConnectionSource::NeverOpened | ConnectionSource::Closed => {
-                    let index = self.find(Connection::Default(unit))?;
-                    files_by_root.get(&self.root(index)).copied()
-                }
+                ConnectionSource::Open(open) => connected_file(Connection::Open(open)),
+                ConnectionSource::NeverOpened | ConnectionSource::Closed => connected_file(Connection::Default(unit)),
             });
             let affected_files: BTreeSet<usize> = affected_files.collect();
             let step = match positioning {

@@ -35,26 +35,22 @@ impl PlanBuilder<'_, '_> {
                 common.len() > MAX_DUPLICATED_NODES && !self.flow.has_reads(&first) && !self.flow.has_reads(&second);
             return is_tangle.then(|| SharedNodes::WithoutReads(&first | &second));
         }
-        let before: FxHashSet<CodeNodeId> =
-            first.union(&second).filter(|candidate| !common.contains(candidate)).copied().collect();
-        let enters = |from: &CodeNodeId| successors(&self.program.nodes[*from].kind).into_iter();
+        let preceding_nodes: FxHashSet<CodeNodeId> =
+            first.union(&second).filter(|node| !common.contains(node)).copied().collect();
+        let next_nodes = |from: &CodeNodeId| successors(&self.program.nodes[*from].kind).into_iter();
         let mut entries: Vec<CodeNodeId> = branches.into_iter().filter(|branch| common.contains(branch)).collect();
-        entries.extend(before.iter().flat_map(enters).filter(|successor| common.contains(successor)));
+        entries.extend(preceding_nodes.iter().flat_map(next_nodes).filter(|successor| common.contains(successor)));
         let merge_node = *entries.first()?;
-        if entries.iter().any(|&entry| entry != merge_node) || before.contains(&node) || common.contains(&node) {
+        if entries.iter().any(|&entry| entry != merge_node) || preceding_nodes.contains(&node) || common.contains(&node)
+        {
             return None;
         }
         let is_join = |successor: CodeNodeId| {
             let to = self.first_node_with_effect(successor, join);
             Some(to) == join && self.jump_step(to).is_none()
         };
-        let is_passed = before.iter().flat_map(enters).chain(branches).any(is_join);
-        Some(SharedNodes::Merge(MergePoint {
-            node: merge_node,
-            preceding_nodes: before,
-            downstream: common,
-            is_bypassed: is_passed,
-        }))
+        let is_bypassed = preceding_nodes.iter().flat_map(next_nodes).chain(branches).any(is_join);
+        Some(SharedNodes::Merge(MergePoint { node: merge_node, preceding_nodes, downstream: common, is_bypassed }))
     }
 
     /// Returns the nodes that are reachable from `from` without passing `join`, the end of the input, or the head or

@@ -32,21 +32,14 @@ impl PlanBuilder<'_, '_> {
                 let downstream = exits.iter().flat_map(|&exit| self.reachable_nodes(exit, Some(join)));
                 let nodes: Rc<FxHashSet<CodeNodeId>> = Rc::new(downstream.chain(nodes.iter().copied()).collect());
                 let mut block_steps = Vec::new();
-                self.enclosures.push(Enclosure {
-                    nodes: nodes.clone(),
-                    join,
-                    head: None,
-                    after: Some(join),
-                    is_nesting_level: true,
-                });
+                let block =
+                    Enclosure { nodes: nodes.clone(), join, head: None, after: Some(join), is_nesting_level: true };
+                self.enclosures.push(block);
                 self.add_iterations(head, Some(after), &mut block_steps);
                 block_steps.extend(self.build_sequence(after, Some(join)));
                 self.enclosures.pop();
-                steps.push(if only_changes_variables(&block_steps, 1) {
-                    self.forget_step(&nodes)
-                } else {
-                    Step::Block(block_steps)
-                });
+                let is_trivial = only_changes_variables(&block_steps, 1);
+                steps.push(if is_trivial { self.forget_step(&nodes) } else { Step::Block(block_steps) });
                 Some(join)
             }
             _ => {
@@ -83,13 +76,9 @@ impl PlanBuilder<'_, '_> {
                 None => steps.push(self.lost_step(head)),
             };
         }
-        self.enclosures.push(Enclosure {
-            nodes: Rc::clone(&nodes),
-            join: head,
-            head: Some(head),
-            after,
-            is_nesting_level: true,
-        });
+        let enclosure =
+            Enclosure { nodes: Rc::clone(&nodes), join: head, head: Some(head), after, is_nesting_level: true };
+        self.enclosures.push(enclosure);
         let repeat = match &self.program.nodes[head].kind {
             NodeKind::Do(do_loop) => {
                 let body = self.build_sequence(do_loop.body, Some(head));
@@ -135,10 +124,8 @@ impl PlanBuilder<'_, '_> {
 
     /// Replaces an expression by its value, if the expression is constant just before `node`.
     fn with_constant_value(&self, node: CodeNodeId, expression: &DataExpression) -> DataExpression {
-        let value = self.states[node]
-            .as_ref()
-            .and_then(|state| constants::constant_value(self.program, expression, &state.values));
-        match value {
+        let state = self.states[node].as_ref();
+        match state.and_then(|state| constants::constant_value(self.program, expression, &state.values)) {
             Some(value @ Value::Integer(_)) => DataExpression::Constant(value),
             _ => expression.clone(),
         }

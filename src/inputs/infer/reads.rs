@@ -28,7 +28,6 @@ impl PlanBuilder<'_, '_> {
         let join = self.join_node(node);
         let end = read.on_end_of_file.map(|end| self.read_handler(end, join, read.next));
         let error = read.on_error.map(|error| self.read_handler(error, join, read.next));
-        let site = self.program.nodes[node].site;
         let needs = self.conditions_by_read.get(&node).map_or(&[] as &[_], Vec::as_slice);
         // A condition for the case in which the branch to the READ is not taken is not worth reporting here.
         let defined = defined_variables(read);
@@ -39,30 +38,26 @@ impl PlanBuilder<'_, '_> {
         };
         let needs = needs
             .iter()
-            .filter(|requirement| !matches!(&requirement.condition, DataExpression::Or(parts) if parts.iter().any(is_tested)))
-            .map(|requirement| PlanNeed {
-                text: expression_text(&requirement.condition, &self.program.variables, false),
-                condition: requirement.condition.clone(),
-                failure: FailurePoint { at: plan_site(requirement.site), message: requirement.message.clone() },
-                is_approximate: requirement.is_approximate,
+            .filter(|need| !matches!(&need.condition, DataExpression::Or(parts) if parts.iter().any(is_tested)))
+            .map(|need| PlanNeed {
+                text: expression_text(&need.condition, &self.program.variables, false),
+                condition: need.condition.clone(),
+                failure: FailurePoint { at: plan_site(need.site), message: need.message.clone() },
+                is_approximate: need.is_approximate,
             });
-        let items = read.items.iter().map(plan_item).collect();
         let mut step = ReadStep {
-            at: plan_site(site),
+            at: plan_site(self.program.nodes[node].site),
             file,
             form,
             decimal_comma: read.decimal_comma,
-            items,
+            items: read.items.iter().map(plan_item).collect(),
             needs: needs.collect(),
             end,
             error,
             then: Vec::new(),
         };
-        let comes_back = |handler: &Option<Caught>| match handler {
-            Some(handler) => handler.steps().is_some_and(|steps| !steps.last().is_some_and(Step::is_jump)),
-            None => false,
-        };
-        if !comes_back(&step.end) && !comes_back(&step.error) {
+        let handlers = [&step.end, &step.error].into_iter().flatten();
+        if handlers.filter_map(Caught::steps).all(|steps| steps.last().is_some_and(Step::is_jump)) {
             steps.push(Step::Read(Box::new(step)));
             return Some(read.next);
         }
@@ -98,10 +93,9 @@ impl PlanBuilder<'_, '_> {
         let join = self.join_node(node);
         let mut branches = Vec::new();
         for target in [read.on_end_of_file, read.on_error].into_iter().flatten() {
-            if self.always_fails(target) {
-                continue;
+            if !self.always_fails(target) {
+                branches.push(Branch { when: DataExpression::Unknown, of: self.build_sequence(target, join) });
             }
-            branches.push(Branch { when: DataExpression::Unknown, of: self.build_sequence(target, join) });
         }
         branches.push(Branch { when: DataExpression::logical(true), of: self.build_sequence(read.next, join) });
         steps.push(Step::Either(branches));

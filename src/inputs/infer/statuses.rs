@@ -47,7 +47,7 @@ fn thread_path(
     variable: DataVariableId,
     value: &Value,
 ) -> Option<CodeNodeId> {
-    let mut known_values: ConstantValues = std::iter::once((variable, value.clone())).collect();
+    let mut known: ConstantValues = std::iter::once((variable, value.clone())).collect();
     let mut between = Vec::new();
     let mut node = from;
     let mut target = None;
@@ -55,20 +55,18 @@ fn thread_path(
         match &program.nodes[node].kind {
             NodeKind::Pass(next) => node = *next,
             NodeKind::Branch(condition, then_node, else_node) => {
-                match evaluate_condition(program, condition, &known_values) {
-                    Some(is_true) => node = if is_true { *then_node } else { *else_node },
-                    None => break,
-                }
+                let Some(is_true) = evaluate_condition(program, condition, &known) else { break };
+                node = if is_true { *then_node } else { *else_node };
                 target = Some((node, between.len()));
             }
             NodeKind::Assign(_, _, next) | NodeKind::Forget(_, next) => {
-                execute(program, node, &mut known_values);
+                execute(program, node, &mut known);
                 between.push(node);
                 node = *next;
             }
             _ => break,
         }
-        if known_values.is_empty() || limits::exceeds!(between.len(), MAX_COPIED) {
+        if known.is_empty() || limits::exceeds!(between.len(), MAX_COPIED) {
             break;
         }
     }
@@ -85,35 +83,26 @@ fn thread_path(
 }
 
 /// Evaluates a condition that depends only on known variables.
-fn evaluate_condition(
-    program: &InlinedProgram,
-    condition: &DataExpression,
-    known_values: &ConstantValues,
-) -> Option<bool> {
-    if !condition.mentions(&|variable| known_values.contains_key(&variable)) {
+fn evaluate_condition(program: &InlinedProgram, condition: &DataExpression, known: &ConstantValues) -> Option<bool> {
+    if !condition.mentions(&|variable| known.contains_key(&variable)) {
         return None;
     }
-    evaluate_with(program, condition, known_values, |evaluator, renamed_condition| {
-        evaluator.evaluate_condition(renamed_condition)
-    })
+    evaluate_with(program, condition, known, |evaluator, renamed| evaluator.evaluate_condition(renamed))
 }
 
 /// Applies the effect of a node to the known values.
-fn execute(program: &InlinedProgram, node: CodeNodeId, known_values: &mut ConstantValues) {
+fn execute(program: &InlinedProgram, node: CodeNodeId, known: &mut ConstantValues) {
     let kind = &program.nodes[node].kind;
-    let new_binding = match kind {
-        NodeKind::Assign(DataExpression::Variable(variable), assigned, _)
-            if holds_default_integers(program, *variable) =>
-        {
-            constant_value(program, assigned, known_values)
-                .filter(|constant| matches!(constant, Value::Integer(_)))
-                .map(|value| (*variable, value))
-        }
-        _ => None,
-    };
+    let mut new_binding = None;
+    if let NodeKind::Assign(DataExpression::Variable(variable), assigned, _) = kind
+        && holds_default_integers(program, *variable)
+        && let Some(value @ Value::Integer(_)) = constant_value(program, assigned, known)
+    {
+        new_binding = Some((*variable, value));
+    }
     let changed = changed_variables(kind);
-    known_values.retain(|variable, _| !changed.contains(variable));
-    known_values.extend(new_binding);
+    known.retain(|variable, _| !changed.contains(variable));
+    known.extend(new_binding);
 }
 
 /// Returns the failure to which an IOSTAT value leads, if all paths from the node that sets the value fail. The test
@@ -124,28 +113,24 @@ fn certain_failure(program: &InlinedProgram, from: CodeNodeId) -> Option<CodeNod
     let mut pending = vec![(from, ConstantValues::default(), false)];
     let mut failure = None;
     for _ in 0..MAX_VISITED {
-        let Some((node, mut known_values, is_decided)) = pending.pop() else { return failure };
+        let Some((node, mut known, is_decided)) = pending.pop() else { return failure };
         if let Some(before) = visited.get(&node) {
-            known_values.retain(|variable, value| before.get(variable) == Some(value));
-            if known_values.len() == before.len() {
+            known.retain(|variable, value| before.get(variable) == Some(value));
+            if known.len() == before.len() {
                 continue;
             }
         }
-        visited.insert(node, known_values.clone());
-        execute(program, node, &mut known_values);
+        visited.insert(node, known.clone());
+        execute(program, node, &mut known);
         match &program.nodes[node].kind {
             NodeKind::Fail(_) => failure = failure.or(is_decided.then_some(node)),
-            NodeKind::Read(_) if known_values.is_empty() => return None,
+            NodeKind::Read(_) if known.is_empty() => return None,
             NodeKind::Stop | NodeKind::Unmodelled => return None,
-            NodeKind::Branch(condition, then_node, else_node) => {
-                match evaluate_condition(program, condition, &known_values) {
-                    Some(is_true) => pending.push((if is_true { *then_node } else { *else_node }, known_values, true)),
-                    None => {
-                        pending.extend([(*then_node, known_values.clone(), false), (*else_node, known_values, false)])
-                    }
-                }
-            }
-            kind => pending.extend(successors(kind).into_iter().map(|next| (next, known_values.clone(), is_decided))),
+            NodeKind::Branch(condition, then_node, else_node) => match evaluate_condition(program, condition, &known) {
+                Some(is_true) => pending.push((if is_true { *then_node } else { *else_node }, known, true)),
+                None => pending.extend([(*then_node, known.clone(), false), (*else_node, known, false)]),
+            },
+            kind => pending.extend(successors(kind).into_iter().map(|next| (next, known.clone(), is_decided))),
         }
     }
     None

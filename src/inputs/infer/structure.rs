@@ -64,25 +64,19 @@ pub(super) enum SharedNodes {
     WithoutReads(FxHashSet<CodeNodeId>),
 }
 
-/// Builds the reading plan of a program.
-pub(crate) fn build_plan(
-    name: &str,
-    program: &InlinedProgram,
-    flow: &ProgramFlow<'_>,
-    needs: &ConditionsByRead,
-) -> Plan {
+pub(crate) fn build_plan(name: &str, flow: &ProgramFlow<'_>, is_approximate: bool) -> Plan {
+    let (program, needs) = (flow.program, flow.conditions_by_read(is_approximate));
     let names = FileNames::new(program);
     let states = constants::constant_states(flow, &names);
     let files = DataFiles::new(flow, &states, &names);
-    let end = program.nodes.len();
     let (loops, is_terminal) = (nodes_by_loop(flow), terminal_nodes(flow));
-    let structure = PlanBuilder {
+    let mut builder = PlanBuilder {
         program,
         flow,
-        conditions_by_read: needs,
+        conditions_by_read: &needs,
         files: &files,
         states: &states,
-        postdominators: postdominators(flow, &is_terminal, &loops, end),
+        postdominators: postdominators(flow, &is_terminal, &loops),
         is_terminal: &is_terminal,
         loops: loops.into_iter().map(|(head, nodes)| (head, Rc::new(nodes))).collect(),
         step_count: 0,
@@ -90,8 +84,7 @@ pub(crate) fn build_plan(
         enclosures: Vec::new(),
         enclosing_conditions: Vec::new(),
     };
-    let mut structure = structure;
-    let mut steps = structure.build_sequence(program.entry, None);
+    let mut steps = builder.build_sequence(program.entry, None);
     slice(&mut steps);
     let files = sort_by_first_read(files.files, &mut steps);
     Plan {
@@ -101,7 +94,7 @@ pub(crate) fn build_plan(
         variables: program.variables.clone(),
         steps,
         not_given: program.missing_procedures.clone(),
-        is_approximate: false,
+        is_approximate,
     }
 }
 
@@ -150,8 +143,8 @@ fn postdominators(
     flow: &ProgramFlow<'_>,
     is_terminal: &[bool],
     loops: &FxHashMap<CodeNodeId, FxHashSet<CodeNodeId>>,
-    end: CodeNodeId,
 ) -> Dominators<CodeNodeId> {
+    let end = flow.program.nodes.len();
     let mut graph: DiGraphMap<CodeNodeId, ()> = DiGraphMap::new();
     graph.add_node(end);
     let nodes: Vec<CodeNodeId> = flow.order.iter().copied().filter(|&node| !is_terminal[node]).collect();
@@ -209,10 +202,7 @@ impl PlanBuilder<'_, '_> {
 
     /// Returns the node at which the paths after a node join, if that is before the end of the enclosing loop.
     pub(super) fn join_node(&self, node: CodeNodeId) -> Option<CodeNodeId> {
-        let join = self
-            .postdominators
-            .immediate_dominator(node)
-            .filter(|&postdominator| postdominator < self.program.nodes.len());
+        let join = self.postdominators.immediate_dominator(node).filter(|&join| join < self.program.nodes.len());
         match self.enclosures.last() {
             // Code after a loop that is never left does not end the paths before it.
             Some(enclosure) if enclosure.head.is_none() => Some(enclosure.confined_join(join)),
@@ -268,10 +258,8 @@ impl PlanBuilder<'_, '_> {
             let is_loop = self.loops.contains_key(&node);
             let next = if is_loop { self.add_loop(node, &mut steps) } else { self.add_step(node, &mut steps) };
             self.in_progress.remove(&node);
-            match next {
-                Some(next) => node = next,
-                None => return steps,
-            }
+            let Some(next) = next else { return steps };
+            node = next;
         }
     }
 
@@ -279,19 +267,10 @@ impl PlanBuilder<'_, '_> {
     pub(super) fn add_step(&mut self, node: CodeNodeId, steps: &mut Vec<Step>) -> Option<CodeNodeId> {
         let program = self.program;
         match &program.nodes[node].kind {
-            NodeKind::Pass(next) | NodeKind::LoopBack(next) => return Some(*next),
-            NodeKind::Assign(target, value, next) => {
-                steps.push(Step::Set(target.clone(), value.clone()));
-                return Some(*next);
-            }
-            NodeKind::Allocate(variable, bounds, next) => {
-                steps.push(Step::Allocate(*variable, bounds.clone()));
-                return Some(*next);
-            }
-            NodeKind::Forget(variables, next) => {
-                steps.push(Step::Forget(variables.clone()));
-                return Some(*next);
-            }
+            NodeKind::Pass(_) | NodeKind::LoopBack(_) => {}
+            NodeKind::Assign(target, value, _) => steps.push(Step::Set(target.clone(), value.clone())),
+            NodeKind::Allocate(variable, bounds, _) => steps.push(Step::Allocate(*variable, bounds.clone())),
+            NodeKind::Forget(variables, _) => steps.push(Step::Forget(variables.clone())),
             NodeKind::Branch(condition, then_node, else_node) => {
                 return self.add_branch(node, condition, *then_node, *else_node, steps);
             }
@@ -303,19 +282,16 @@ impl PlanBuilder<'_, '_> {
             NodeKind::Read(read) => return self.add_read(node, read, steps),
             NodeKind::Open(open) => {
                 steps.extend_from_slice(self.files.steps(node));
-                if let Some(unit) = open.new_unit {
-                    steps.push(Step::Forget(vec![unit]));
-                }
-                return Some(open.next);
+                steps.extend(open.new_unit.map(|unit| Step::Forget(vec![unit])));
             }
-            NodeKind::Position(_, _, next) => {
-                steps.extend_from_slice(self.files.steps(node));
-                return Some(*next);
-            }
+            NodeKind::Position(..) => steps.extend_from_slice(self.files.steps(node)),
             NodeKind::Stop | NodeKind::Return => steps.push(Step::Exit(DataExpression::logical(true), 0)),
-            NodeKind::Fail(_) | NodeKind::Unmodelled | NodeKind::Call(_) => steps.push(self.lost_step(node)),
+            NodeKind::Fail(_) | NodeKind::Unmodelled | NodeKind::Call(_) => {
+                steps.push(self.lost_step(node));
+                return None;
+            }
         }
-        None
+        successors(&program.nodes[node].kind).first().copied()
     }
 
     fn add_branch(
@@ -387,15 +363,13 @@ impl PlanBuilder<'_, '_> {
         match (conditional_jumps(&first, condition), conditional_jumps(&second, &negated)) {
             // After an unconditional jump in the branch, the condition is known to be false.
             (Some(jumps), _) if first.last().is_some_and(Step::is_jump) => {
-                steps.extend(jumps);
-                steps.extend(second);
+                steps.extend(jumps.into_iter().chain(second))
             }
             (_, Some(jumps)) if second.last().is_some_and(Step::is_jump) => {
-                steps.extend(jumps);
-                steps.extend(first);
+                steps.extend(jumps.into_iter().chain(first))
             }
             (Some(jumps), Some(else_jumps)) => steps.extend(jumps.into_iter().chain(else_jumps)),
-            (Some(jumps), None) if !jumps.is_empty() || !is_if_chain(&second) => {
+            (Some(jumps), None) if !jumps.is_empty() || !matches!(second[..], [Step::Either(_)]) => {
                 steps.extend(jumps);
                 steps.push(Step::Either(vec![Branch { when: negated, of: second }]));
             }
@@ -420,11 +394,6 @@ impl PlanBuilder<'_, '_> {
             _ => DataExpression::logical(true),
         }
     }
-}
-
-/// Returns whether the steps consist of one `Step::Either`, like an IF/ELSE IF chain.
-fn is_if_chain(steps: &[Step]) -> bool {
-    matches!(steps, [Step::Either(_)])
 }
 
 /// Builds the `Step::Either` for a branch whose two sides both contain steps other than jumps.

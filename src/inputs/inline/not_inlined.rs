@@ -41,6 +41,10 @@ impl Inliner<'_> {
         self.defining_files(callee).iter().any(|code| code.separate_procedures.iter().any(is_match))
     }
 
+    fn is_passed(&self, target: &CallTarget) -> bool {
+        self.passed_procedures.iter().any(|passed| passed.key() == target.key())
+    }
+
     /// Models a call of an unknown procedure.
     pub(super) fn model_unknown_call(&mut self, call: NonInlinedCall, changes_shared: bool) -> NodeKind {
         if !changes_shared && call.changed_variables.is_empty() {
@@ -62,7 +66,7 @@ impl Inliner<'_> {
     ) -> NodeKind {
         if kind == CallKind::Passed {
             for target in targets {
-                if self.passed_procedures.iter().all(|passed_procedure| passed_procedure.key() != target.key()) {
+                if !self.is_passed(target) {
                     self.passed_procedures.push(target.clone());
                 }
             }
@@ -80,8 +84,7 @@ impl Inliner<'_> {
         call.changed_variables.extend(effects.changed_variables.iter().copied());
         if effects.has_indirect_calls {
             let node = self.add_node(call.site, NodeKind::Unmodelled);
-            let rest = self.record_indirect_call(call);
-            self.program.nodes[node].kind = rest;
+            self.program.nodes[node].kind = self.record_indirect_call(call);
             return self.model_possible_stop(effects.stops, node);
         }
         let site = call.site;
@@ -123,8 +126,7 @@ impl Inliner<'_> {
             }
             call.changed_variables.extend(effects.changed_variables.iter().copied());
             let rest = self.model_unknown_call(call, true);
-            let site = self.program.nodes[node].site;
-            let rest = self.add_node(site, rest);
+            let rest = self.add_node(self.program.nodes[node].site, rest);
             self.program.nodes[node].kind = self.model_possible_stop(effects.stops, rest);
         }
     }
@@ -132,8 +134,8 @@ impl Inliner<'_> {
     /// Returns the side effects of a procedure and its callees.
     pub(super) fn effects(&mut self, target: &CallTarget) -> Rc<SideEffects> {
         let key = target.key();
-        if let Some(cached_effects) = self.effects.get(&key) {
-            return Rc::clone(cached_effects);
+        if let Some(cached) = self.effects.get(&key) {
+            return Rc::clone(cached);
         }
         let mut effects = SideEffects::default();
         let mut visited = FxHashSet::from_iter([key]);
@@ -142,8 +144,8 @@ impl Inliner<'_> {
         while !effects.reads
             && let Some(target) = pending.pop()
         {
-            if let Some(cached_effects) = self.effects.get(&target.key()) {
-                effects.add(cached_effects);
+            if let Some(cached) = self.effects.get(&target.key()) {
+                effects.add(cached);
                 continue;
             }
             let (direct_effects, callees) = &*self.direct_effects(&target);
@@ -158,8 +160,8 @@ impl Inliner<'_> {
 
     /// Returns the direct side effects of a procedure, and its callees.
     fn direct_effects(&mut self, target: &CallTarget) -> Rc<(SideEffects, Vec<CallTarget>)> {
-        if let Some(cached_effects) = self.direct_effects.get(&target.key()) {
-            return Rc::clone(cached_effects);
+        if let Some(cached) = self.direct_effects.get(&target.key()) {
+            return Rc::clone(cached);
         }
         let mut effects = SideEffects::default();
         let procedure = target.procedure();
@@ -185,12 +187,8 @@ impl Inliner<'_> {
                         _ if self.is_separate(&call.callee) => effects.reads = true,
                         CallKind::Call | CallKind::Reference => effects.has_unknown_calls |= targets.is_empty(),
                         CallKind::Passed => {
-                            let is_new = |callee: &&CallTarget| {
-                                self.passed_procedures
-                                    .iter()
-                                    .all(|passed_procedure| passed_procedure.key() != callee.key())
-                            };
-                            let new: Vec<CallTarget> = targets.iter().filter(is_new).cloned().collect();
+                            let new: Vec<_> =
+                                targets.iter().filter(|callee| !self.is_passed(callee)).cloned().collect();
                             self.passed_procedures.extend(new);
                         }
                     }
@@ -217,10 +215,9 @@ impl Inliner<'_> {
         let is_structure = |id: &DataVariableId| self.program.variables[id.index()].data_type.is_none();
         let mut components: BTreeMap<DataVariableId, Vec<DataVariableId>> = BTreeMap::new();
         for (&key, id) in by_key.iter().filter(|(_, id)| is_structure(id)) {
-            let after =
-                by_key.range::<String, _>(key..).skip(1).take_while(|(other_key, _)| other_key.starts_with(key));
-            let is_part = |other_key: &str| other_key[key.len()..].starts_with(['%', '(']);
-            let parts = after.filter(|(other_key, _)| is_part(other_key)).map(|(_, &id)| id);
+            let after = by_key.range::<String, _>(key..).skip(1).take_while(|(other, _)| other.starts_with(key));
+            let is_part = |other: &str| other[key.len()..].starts_with(['%', '(']);
+            let parts = after.filter(|(other, _)| is_part(other)).map(|(_, &id)| id);
             components.insert(*id, parts.collect());
         }
         for node in &mut self.program.nodes {

@@ -13,9 +13,9 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::targets::{CallTarget, SideEffects, TargetKey};
 use crate::code::{
-    ActualArgument, BlockLayout, CallKind, CodeLine, CodeNode, CodeNodeId, CodeVariable, FileCode, GroupVariable,
-    Invocation, NodeKind, Owner, Presence, ProcedureCode, ReadForm, UNKNOWN_GROUP, UsedGroup, base_variable,
-    defined_variables, has_same_layout, renamed, renamed_item, topological_order,
+    ActualArgument, BlockLayout, CallKind, CodeLine, CodeNode, CodeNodeId, CodeVariable, FileCode, Invocation,
+    NodeKind, Owner, Presence, ProcedureCode, ReadForm, UNKNOWN_GROUP, UsedGroup, base_variable, defined_variables,
+    has_same_layout, renamed, renamed_item, topological_order,
 };
 use crate::expression::{DataExpression, DataVariable, DataVariableId};
 
@@ -49,9 +49,8 @@ pub(crate) trait Sources {
     fn code_for_external(&self, name: &str) -> Vec<Arc<FileCode>>;
 }
 
-/// Inlines the callees of a main program.
 pub(crate) fn inline_program(main: &ProcedureCode, sources: &dyn Sources) -> InlinedProgram {
-    let mut assembly = Inliner {
+    let mut inliner = Inliner {
         sources,
         size_at_last_read: 0,
         direct_effects: FxHashMap::default(),
@@ -68,19 +67,19 @@ pub(crate) fn inline_program(main: &ProcedureCode, sources: &dyn Sources) -> Inl
         common_layouts: FxHashMap::default(),
         common_variables: Vec::new(),
     };
-    let stop = assembly.add_node(CodeLine { file: 0, line: 0 }, NodeKind::Stop);
-    let entry = assembly.inline_procedure(main, &[], &[], stop, None);
-    assembly.resolve_indirect_calls();
-    assembly.program.entry = assembly.add_initial_values(entry);
-    assembly.forget_irregular_blocks();
-    assembly.preserve_unit_numbers();
-    for node in std::mem::take(&mut assembly.unknown_calls) {
-        if let NodeKind::Forget(variables, _) = &mut assembly.program.nodes[node].kind {
-            variables.extend(&assembly.shared_variables);
+    let stop = inliner.add_node(CodeLine { file: 0, line: 0 }, NodeKind::Stop);
+    let entry = inliner.inline_procedure(main, &[], &[], stop, None);
+    inliner.resolve_indirect_calls();
+    inliner.program.entry = inliner.add_initial_values(entry);
+    inliner.forget_irregular_blocks();
+    inliner.preserve_unit_numbers();
+    for node in std::mem::take(&mut inliner.unknown_calls) {
+        if let NodeKind::Forget(variables, _) = &mut inliner.program.nodes[node].kind {
+            variables.extend(&inliner.shared_variables);
         }
     }
-    assembly.forget_components();
-    assembly.program
+    inliner.forget_components();
+    inliner.program
 }
 
 /// The binding of a dummy argument in an inlined call.
@@ -119,19 +118,15 @@ struct Activation<'a> {
 impl Activation<'_> {
     /// Replaces each `present(x)` in a condition by its value in this call, or by an unknown value.
     fn resolve_presence(&self, condition: &DataExpression) -> DataExpression {
+        let is_present = |arguments: &[DataExpression]| {
+            let [DataExpression::Variable(variable)] = arguments else { return None };
+            let Owner::Dummy(position) = self.procedure.variables.get(variable.index())?.owner else { return None };
+            *self.presence.get(position)?
+        };
         condition.replaced(&|part| match part {
-            DataExpression::Call(name, arguments) if name == "present" => Some(match arguments.as_slice() {
-                [DataExpression::Variable(variable)] => {
-                    match self.procedure.variables.get(variable.index()).map(|declaration| &declaration.owner) {
-                        Some(Owner::Dummy(position)) => match self.presence.get(*position) {
-                            Some(Some(is_present)) => DataExpression::logical(*is_present),
-                            _ => DataExpression::Unknown,
-                        },
-                        _ => DataExpression::Unknown,
-                    }
-                }
-                _ => DataExpression::Unknown,
-            }),
+            DataExpression::Call(name, arguments) if name == "present" => {
+                Some(is_present(arguments).map_or(DataExpression::Unknown, DataExpression::logical))
+            }
             _ => None,
         })
     }
@@ -184,9 +179,8 @@ pub(super) struct Inliner<'f> {
 
 impl Inliner<'_> {
     /// Adds assignments of the variables' initial values before the program's first statement.
-    fn add_initial_values(&mut self, entry: CodeNodeId) -> CodeNodeId {
+    fn add_initial_values(&mut self, mut entry: CodeNodeId) -> CodeNodeId {
         let site = self.program.nodes[entry].site;
-        let mut entry = entry;
         for (variable, value) in std::mem::take(&mut self.initial_values) {
             entry = self.add_node(site, NodeKind::Assign(DataExpression::Variable(variable), value, entry));
         }
@@ -252,35 +246,28 @@ impl Inliner<'_> {
     pub(super) fn map_variable(
         &mut self,
         procedure: &ProcedureCode,
-        code_variable: &CodeVariable,
+        variable: &CodeVariable,
         bindings: &[DummyBinding],
     ) -> DataVariableId {
-        let key = format!("{}{}", Self::key_prefix(procedure, &code_variable.owner, bindings), code_variable.path);
+        let key = format!("{}{}", Self::key_prefix(procedure, &variable.owner, bindings), variable.path);
         if let Some(&existing_id) = self.variables_by_key.get(&key) {
-            if let Some(value) = &code_variable.initial_value {
+            if let Some(value) = &variable.initial_value {
                 self.initial_values.entry(existing_id).or_insert_with(|| value.clone());
             }
-            let existing_variable = &mut self.program.variables[existing_id.index()];
+            let existing = &mut self.program.variables[existing_id.index()];
             // An array that is seen with other bounds has differently numbered elements.
-            if code_variable.variable.is_opaque || !has_same_layout(existing_variable, &code_variable.variable) {
-                existing_variable.is_opaque = true;
-            }
+            existing.is_opaque |= variable.variable.is_opaque || !has_same_layout(existing, &variable.variable);
             return existing_id;
         }
         let id = DataVariableId(u32::try_from(self.program.variables.len()).unwrap_or(u32::MAX));
-        self.program.variables.push(code_variable.variable.clone());
-        if code_variable.is_shared && !matches!(code_variable.owner, Owner::Dummy(_)) {
+        self.program.variables.push(variable.variable.clone());
+        if variable.is_shared && !matches!(variable.owner, Owner::Dummy(_)) {
             self.shared_variables.push(id);
         }
         self.variables_by_key.insert(key, id);
-        self.initial_values.extend(
-            code_variable
-                .initial_value
-                .clone()
-                .or_else(|| self.module_initial_value(code_variable))
-                .map(|value| (id, value)),
-        );
-        if let Owner::Common(block) = &code_variable.owner {
+        let initial_value = variable.initial_value.clone().or_else(|| self.module_initial_value(variable));
+        self.initial_values.extend(initial_value.map(|value| (id, value)));
+        if let Owner::Common(block) = &variable.owner {
             self.common_variables.push((block.clone(), id));
         }
         id
@@ -289,13 +276,8 @@ impl Inliner<'_> {
     /// Returns the initial value of a module variable, as declared in its module.
     fn module_initial_value(&self, variable: &CodeVariable) -> Option<DataExpression> {
         let Owner::Module(module) = &variable.owner else { return None };
-        self.sources
-            .code_for_path(variable.module_file.as_ref()?)?
-            .modules
-            .get(module)?
-            .initial_values
-            .get(&variable.path)
-            .cloned()
+        let code = self.sources.code_for_path(variable.module_file.as_ref()?)?;
+        code.modules.get(module)?.initial_values.get(&variable.path).cloned()
     }
 
     /// Resolves the variables of a namelist group that `procedure` imports from a module and reads.
@@ -316,8 +298,8 @@ impl Inliner<'_> {
         procedure: &ProcedureCode,
         bindings: &[DummyBinding],
         presence: &[Option<bool>],
-        after: CodeNodeId,
-        outer: Option<&ReportingCall>,
+        return_node: CodeNodeId,
+        reporting_call: Option<&ReportingCall>,
     ) -> CodeNodeId {
         self.file_number(&procedure.path);
         for (block, layout) in &procedure.common_blocks {
@@ -325,7 +307,7 @@ impl Inliner<'_> {
         }
         let mapped: Vec<DataVariableId> =
             procedure.variables.iter().map(|variable| self.map_variable(procedure, variable, bindings)).collect();
-        let first = self.program.nodes.len();
+        let first_node = self.program.nodes.len();
         for node in &procedure.nodes {
             let site = self.map_site(procedure, node.site);
             self.add_node(site, NodeKind::Unmodelled);
@@ -333,30 +315,28 @@ impl Inliner<'_> {
         // The graph was built backwards.
         let mut reachable = topological_order(&procedure.nodes, procedure.entry);
         reachable.sort_unstable_by(|left, right| right.cmp(left));
+        let frame = Activation {
+            procedure,
+            variable_map: &mapped,
+            bindings,
+            presence,
+            first_node,
+            return_node,
+            reporting_call,
+        };
         for index in reachable {
             let node = &procedure.nodes[index];
-            let frame = Activation {
-                procedure,
-                variable_map: &mapped,
-                bindings,
-                presence,
-                first_node: first,
-                return_node: after,
-                reporting_call: outer,
-            };
-            let kind = self.inline_node(frame, node);
-            self.program.nodes[first + index].kind = kind;
-            if let (NodeKind::Fail(_), Some(outer)) = (&node.kind, outer) {
-                self.program.nodes[first + index].site = outer.site;
+            self.program.nodes[first_node + index].kind = self.inline_node(frame, node);
+            if let (NodeKind::Fail(_), Some(call)) = (&node.kind, reporting_call) {
+                self.program.nodes[first_node + index].site = call.site;
             }
         }
-        first + procedure.entry
+        first_node + procedure.entry
     }
 
     fn inline_node(&mut self, frame: Activation<'_>, node: &CodeNode) -> NodeKind {
-        let Activation { variable_map: mapped, first_node: first, return_node: after, reporting_call: outer, .. } =
-            frame;
-        let relocate = |node: &CodeNodeId| first + node;
+        let mapped = frame.variable_map;
+        let relocate = |node: &CodeNodeId| frame.first_node + node;
         let variable = |original: &DataVariableId| mapped.get(original.index()).copied().unwrap_or(*original);
         let expression = |original: &DataExpression| renamed(original, mapped);
         match &node.kind {
@@ -389,9 +369,7 @@ impl Inliner<'_> {
                 read.unit = read.unit.as_ref().map(expression);
                 read.items = read.items.iter().map(|item| renamed_item(item, mapped)).collect();
                 if let ReadForm::Namelist(_, variables) = &mut read.form {
-                    variables
-                        .iter_mut()
-                        .for_each(|member: &mut GroupVariable| member.variable = variable(&member.variable));
+                    variables.iter_mut().for_each(|member| member.variable = variable(&member.variable));
                 }
                 read.next = relocate(&read.next);
                 (read.on_end_of_file, read.on_error) =
@@ -428,7 +406,7 @@ impl Inliner<'_> {
                 NodeKind::Position(expression(unit), *positioning, relocate(next))
             }
             NodeKind::Call(call) => self.inline_call(frame, call, node.site),
-            NodeKind::Fail(message) => match outer {
+            NodeKind::Fail(message) => match frame.reporting_call {
                 // The message of the call takes precedence over a numeric STOP code.
                 Some(outer) if !outer.message.is_empty() && is_stop_code(message) => {
                     NodeKind::Fail(outer.message.clone())
@@ -436,22 +414,21 @@ impl Inliner<'_> {
                 _ => NodeKind::Fail(message.clone()),
             },
             NodeKind::Stop => NodeKind::Stop,
-            NodeKind::Return => NodeKind::Pass(after),
+            NodeKind::Return => NodeKind::Pass(frame.return_node),
             NodeKind::Unmodelled => NodeKind::Unmodelled,
         }
     }
 
     fn inline_call(&mut self, frame: Activation<'_>, call: &Invocation, site: CodeLine) -> NodeKind {
-        let Activation { procedure: caller, variable_map: mapped, first_node: first, reporting_call: outer, .. } =
-            frame;
-        let next = first + call.next;
-        let site = self.map_site(caller, site);
-        let renamed: Vec<DataVariableId> =
-            call.changed_variables.iter().filter_map(|variable| mapped.get(variable.index())).copied().collect();
+        let (mapped, outer) = (frame.variable_map, frame.reporting_call);
+        let next = frame.first_node + call.next;
+        let site = self.map_site(frame.procedure, site);
+        let changed_variables =
+            call.changed_variables.iter().filter_map(|id| mapped.get(id.index())).copied().collect();
         let targets = self.targets(&call.callee);
         let result =
             call.result.map(|result| self.add_node(site, NodeKind::Forget(vec![mapped[result.index()]], next)));
-        let not_inlined = NonInlinedCall { site, changed_variables: renamed, next: result.unwrap_or(next) };
+        let not_inlined = NonInlinedCall { site, changed_variables, next: result.unwrap_or(next) };
         if self.is_separate(&call.callee) {
             return NodeKind::Unmodelled;
         }
@@ -495,13 +472,16 @@ impl Inliner<'_> {
                 self.add_node(site, NodeKind::Assign(DataExpression::Variable(mapped[variable.index()]), value, after));
         }
         // For a partly passed variable, only an element passed to a scalar dummy argument is copied back.
-        let is_result = |variable: DataVariableId| {
-            let is_of = |argument: &&ActualArgument| matches!(argument, ActualArgument::Value(reference) if base_variable(reference).is_some_and(|base_variable| mapped[base_variable.index()] == variable));
+        let is_copied_back = |variable: DataVariableId| {
+            let is_part = |argument: &&ActualArgument| {
+                let ActualArgument::Value(reference) = argument else { return false };
+                base_variable(reference).is_some_and(|base| mapped[base.index()] == variable)
+            };
             copy_outs.iter().filter(|(reference, _)| base_variable(reference) == Some(variable)).count()
-                >= call.arguments.iter().filter(is_of).count().max(1)
+                >= call.arguments.iter().filter(is_part).count().max(1)
         };
         let parts = call.partly_passed_variables.iter().filter_map(|variable| mapped.get(variable.index())).copied();
-        let parts: Vec<DataVariableId> = parts.filter(|&variable| !is_result(variable)).collect();
+        let parts: Vec<DataVariableId> = parts.filter(|&variable| !is_copied_back(variable)).collect();
         if !parts.is_empty() {
             after = self.add_node(site, NodeKind::Forget(parts, after));
         }
@@ -513,12 +493,8 @@ impl Inliner<'_> {
         let mut entry = self.inline_procedure(callee, &inner, &presence, after, outer);
         self.in_progress.pop();
         // Local variables start undefined, unless they have an initial value and are therefore saved.
-        let locals: Vec<DataVariableId> = callee
-            .variables
-            .iter()
-            .filter(|variable| !variable.is_shared && variable.initial_value.is_none())
-            .map(|variable| self.map_variable(callee, variable, &inner))
-            .collect();
+        let locals = callee.variables.iter().filter(|variable| !variable.is_shared && variable.initial_value.is_none());
+        let locals: Vec<_> = locals.map(|variable| self.map_variable(callee, variable, &inner)).collect();
         for (variable, value) in values {
             entry = self.add_node(site, NodeKind::Assign(DataExpression::Variable(variable), value, entry));
         }
@@ -550,9 +526,7 @@ impl Inliner<'_> {
         let (mut values, mut copy_outs) = (Vec::new(), Vec::new());
         for (position, argument) in call.arguments.iter().enumerate() {
             let ActualArgument::Value(value) = argument else { continue };
-            let is_whole_dummy =
-                |variable: &&CodeVariable| variable.owner == Owner::Dummy(position) && variable.path.is_empty();
-            let Some(dummy) = callee.variables.iter().find(is_whole_dummy) else { continue };
+            let Some(dummy) = callee.variables.iter().find(|dummy| dummy.is_whole_dummy(position)) else { continue };
             if !dummy.variable.bounds.is_empty() {
                 continue;
             }
@@ -570,11 +544,4 @@ impl Inliner<'_> {
 /// Returns whether the message of a STOP is only a number.
 fn is_stop_code(message: &str) -> bool {
     message.bytes().all(|byte| byte.is_ascii_digit())
-}
-
-impl InlinedProgram {
-    /// Returns the reachable nodes, in topological order apart from loops.
-    pub(crate) fn topological_order(&self) -> Vec<CodeNodeId> {
-        topological_order(&self.nodes, self.entry)
-    }
 }

@@ -21,16 +21,13 @@ impl UnitLowerer<'_> {
         }
         let designator = self.expressions.reference(id, target);
         if self.expressions.structure_type(id, target).is_some() {
-            return self
-                .structure_assignment(id, target, value, next)
-                .unwrap_or_else(|| self.forget_changed(id, position, None, next));
+            let node = self.structure_assignment(id, target, value, next);
+            return node.unwrap_or_else(|| self.forget_changed(id, position, None, next));
         }
-        if !matches!(
-            designator,
-            DataExpression::Variable(_) | DataExpression::Element(..) | DataExpression::Section(..)
-        ) {
+        let (DataExpression::Variable(_) | DataExpression::Element(..) | DataExpression::Section(..)) = designator
+        else {
             return self.forget_changed(id, position, None, next);
-        }
+        };
         let is_scalar = self.resolved().rank(self.tree(), id, value) == Some(0);
         let next = if is_scalar { next } else { self.forget_bounds(id, target, next) };
         let value = self.expressions.expression(id, value);

@@ -117,10 +117,8 @@ impl<'t> UnitLowerer<'t> {
             "mpi_dims_create" => self.dims_create(id, (expression(2)?, expression(3)), next)?,
             "move_alloc" => {
                 let next = self.forget_changed(id, flow_position, None, next);
-                call.arguments
-                    .iter()
-                    .filter_map(SiteArgument::reference)
-                    .fold(next, |next, reference| self.forget_bounds(id, reference, next))
+                let arrays = call.arguments.iter().filter_map(SiteArgument::reference);
+                arrays.fold(next, |next, reference| self.forget_bounds(id, reference, next))
             }
             name => match Termination::from_name(name)? {
                 Termination::Exit => self.stop(id, false, expression(0)),
@@ -194,11 +192,8 @@ impl<'t> UnitLowerer<'t> {
         next: CodeNodeId,
     ) -> Option<CodeNodeId> {
         let DataExpression::Variable(array) = self.expressions.expression(id, extents) else { return None };
-        let &[[Some(1), Some(count @ ..=MAX_GRID_RANK)]] =
-            self.expressions.variables[array.index()].variable.bounds.as_slice()
-        else {
-            return None;
-        };
+        let bounds = self.expressions.variables[array.index()].variable.bounds.as_slice();
+        let &[[Some(1), Some(count @ ..=MAX_GRID_RANK)]] = bounds else { return None };
         let site = self.site(id);
         let mut next = self.set_status(id, status, 0, next);
         for index in 1..=count {

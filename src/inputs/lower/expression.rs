@@ -2,8 +2,8 @@
 
 use camfort_project::program::InitialValues;
 use camfort_semantics::names::{
-    BaseType, Bounds, ExpressionContext, PartClass, Resolved, ScopeId, Shape, Symbol, SymbolId, SymbolKind, SymbolType,
-    TypeId,
+    BaseType, Bounds, ExpressionContext, PartClass, Resolved, ScopeId, ScopeKind, Shape, Symbol, SymbolId, SymbolKind,
+    SymbolType, TypeId,
 };
 use camfort_source::{SourceNote, Span, limits};
 use camfort_syntax::{
@@ -56,9 +56,8 @@ impl<'t> ExpressionLowerer<'t> {
         resolved: &'t Resolved,
         scope: ScopeId,
         dummies: FxHashMap<SymbolId, usize>,
-        (initial, blocks): (&'t InitialValues<'t>, &'t [CommonBlock]),
+        (initial_values, common_blocks): (&'t InitialValues<'t>, &'t [CommonBlock]),
     ) -> Self {
-        let (variables, by_name, roots) = (Vec::new(), FxHashMap::default(), Vec::new());
         let ambiguous =
             tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::AmbiguousInclude { .. }));
         let templates: Vec<usize> = ambiguous.map(|(span, _)| tree.source.texts.index_at(span.start)).collect();
@@ -67,11 +66,11 @@ impl<'t> ExpressionLowerer<'t> {
             resolved,
             scope,
             dummies,
-            initial_values: initial,
-            common_blocks: blocks,
-            variables,
-            by_name,
-            root_symbols: roots,
+            initial_values,
+            common_blocks,
+            variables: Vec::new(),
+            by_name: FxHashMap::default(),
+            root_symbols: Vec::new(),
             declared_values: FxHashMap::default(),
             last_upper_bounds: FxHashMap::default(),
             has_doubtful_bounds: !templates.is_empty(),
@@ -126,7 +125,7 @@ impl<'t> ExpressionLowerer<'t> {
     }
 
     fn declaring_module(&self, symbol: &Symbol) -> Option<String> {
-        let camfort_semantics::names::ScopeKind::Unit(unit) = self.resolved.scope_kind(symbol.scope) else {
+        let ScopeKind::Unit(unit) = self.resolved.scope_kind(symbol.scope) else {
             return None;
         };
         Some(self.text(self.tree.module_name(unit)?).to_owned())
@@ -158,11 +157,9 @@ impl<'t> ExpressionLowerer<'t> {
                 declaration.kind,
                 SymbolKind::Variable | SymbolKind::Function { .. } | SymbolKind::Parameter(_)
             );
-        let is_dynamic = declaration.is_allocatable;
-        let bounds = bounds
-            .iter()
-            .map(|dimension| if is_dynamic { [None, None] } else { [dimension.lower, dimension.upper] })
-            .collect();
+        let limits =
+            |bounds: &Bounds| if declaration.is_allocatable { [None, None] } else { [bounds.lower, bounds.upper] };
+        let bounds = bounds.iter().map(limits).collect();
         let name = format!("{}{path}", self.text(declaration.name));
         let is_constant = matches!(declaration.kind, SymbolKind::Parameter(_));
         let is_shared = !is_constant
@@ -170,14 +167,9 @@ impl<'t> ExpressionLowerer<'t> {
         let variable = DataVariable { name, data_type, bounds, is_opaque };
         let origin = declaration.use_associated.then(|| self.resolved.origin(self.tree, symbol)).flatten();
         let module_file = origin.map(|origin| origin.file.to_string_lossy().into());
-        self.variables.push(CodeVariable {
-            variable,
-            owner,
-            module_file,
-            path: format!("{base_name}{path}"),
-            is_shared,
-            initial_value: None,
-        });
+        let full_path = format!("{base_name}{path}");
+        let code = CodeVariable { variable, owner, module_file, path: full_path, is_shared, initial_value: None };
+        self.variables.push(code);
         self.root_symbols.push(symbol);
         self.by_name.insert((symbol, path.to_owned()), id);
         if path.is_empty() {
@@ -266,8 +258,7 @@ impl<'t> ExpressionLowerer<'t> {
             }
             ExpressionKind::Binary(operations) => self.operations(statement, operations),
             ExpressionKind::ArrayConstructor { values, .. } => {
-                let has_loop = values.iter().any(|value| matches!(value.kind, ExpressionKind::ImpliedDo(_)));
-                if has_loop {
+                if values.iter().any(|value| matches!(value.kind, ExpressionKind::ImpliedDo(_))) {
                     return DataExpression::Unknown;
                 }
                 DataExpression::Array(values.iter().map(|value| self.expression(statement, value)).collect())
@@ -361,9 +352,7 @@ impl<'t> ExpressionLowerer<'t> {
             }
             let mut lists = part.lists.iter();
             match classes.get(index) {
-                Some(PartClass::Scalar | PartClass::Constant) => {}
-                Some(PartClass::Substring) if shapes.get(index).is_some_and(|shape| shape.is_none()) => {}
-                Some(PartClass::Array { .. } | PartClass::Substring) => {}
+                Some(PartClass::Scalar | PartClass::Constant | PartClass::Array { .. } | PartClass::Substring) => {}
                 _ => return DataExpression::Unknown,
             }
             if part.image.is_some() {
@@ -385,9 +374,7 @@ impl<'t> ExpressionLowerer<'t> {
                     None => subscripts.extend(shape.bounds.iter().map(|_| DataSubscript::Range(None, None, None))),
                 }
             }
-            if let Some(list) = lists.next() {
-                substring = Some(list);
-            }
+            substring = lists.next().or(substring);
             if lists.next().is_some() {
                 return DataExpression::Unknown;
             }
@@ -444,8 +431,7 @@ impl<'t> ExpressionLowerer<'t> {
                 ArgumentValue::Section(section) => {
                     let mut part =
                         |part: &Option<Box<Syntax>>| part.as_ref().map(|part| self.expression(statement, part));
-                    let (lower, upper, step) = (part(&section.lower), part(&section.upper), part(&section.stride));
-                    DataSubscript::Range(lower, upper, step)
+                    DataSubscript::Range(part(&section.lower), part(&section.upper), part(&section.stride))
                 }
                 ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted | ArgumentValue::Multiple(_) => return None,
             });
@@ -453,7 +439,6 @@ impl<'t> ExpressionLowerer<'t> {
         Some(subscripts)
     }
 
-    /// Lowers a reference to an intrinsic function.
     fn intrinsic(&mut self, statement: StatementId, reference: &Reference) -> DataExpression {
         if let Some(value) = self.constant_intrinsic(statement, reference) {
             return DataExpression::integer(value);

@@ -129,11 +129,7 @@ impl<'t> UnitLowerer<'t> {
             DoControl::Counted { variable, lower, upper, step } => {
                 let designator = self.expressions.reference(id, variable);
                 let counter = match designator {
-                    DataExpression::Variable(candidate)
-                        if matches!(self.type_of(candidate), Some(DataType::Integer(_))) =>
-                    {
-                        Some(candidate)
-                    }
+                    DataExpression::Variable(counter) if self.is_integer(counter) => Some(counter),
                     _ => None,
                 };
                 let Some(variable) = counter else {
@@ -160,8 +156,8 @@ impl<'t> UnitLowerer<'t> {
         head
     }
 
-    fn type_of(&self, variable: DataVariableId) -> Option<DataType> {
-        self.expressions.variables[variable.index()].variable.data_type
+    fn is_integer(&self, variable: DataVariableId) -> bool {
+        matches!(self.expressions.variables[variable.index()].variable.data_type, Some(DataType::Integer(_)))
     }
 
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other header has an unknown condition")]
@@ -207,24 +203,22 @@ impl<'t> UnitLowerer<'t> {
 
     fn case_condition(&mut self, id: StatementId, selector: &DataExpression, ranges: &[CaseRange]) -> DataExpression {
         let compare = |operator, value| DataExpression::binary(operator, selector.clone(), value);
-        ranges.iter().fold(DataExpression::logical(false), |disjunction, range| {
-            disjunction.or(match range {
-                CaseRange::Value(value) => match self.expressions.expression(id, value) {
-                    DataExpression::Constant(Value::Logical(true)) => selector.clone(),
-                    DataExpression::Constant(Value::Logical(false)) => selector.clone().not(),
-                    value => compare(DataOperator::Equal, value),
-                },
-                CaseRange::Range(lower, upper) => {
-                    let lower = lower.as_ref().map(|bound| self.expressions.expression(id, bound));
-                    let upper = upper.as_ref().map(|bound| self.expressions.expression(id, bound));
-                    let lower =
-                        lower.map_or(DataExpression::logical(true), |bound| compare(DataOperator::GreaterEqual, bound));
-                    lower.and(
-                        upper.map_or(DataExpression::logical(true), |bound| compare(DataOperator::LessEqual, bound)),
-                    )
-                }
-            })
-        })
+        DataExpression::disjunction(ranges.iter().map(|range| match range {
+            CaseRange::Value(value) => match self.expressions.expression(id, value) {
+                DataExpression::Constant(Value::Logical(true)) => selector.clone(),
+                DataExpression::Constant(Value::Logical(false)) => selector.clone().not(),
+                value => compare(DataOperator::Equal, value),
+            },
+            CaseRange::Range(lower, upper) => {
+                let lower = lower
+                    .as_ref()
+                    .map(|bound| compare(DataOperator::GreaterEqual, self.expressions.expression(id, bound)));
+                let upper = upper
+                    .as_ref()
+                    .map(|bound| compare(DataOperator::LessEqual, self.expressions.expression(id, bound)));
+                DataExpression::conjunction([lower, upper].into_iter().flatten())
+            }
+        }))
     }
 
     /// Returns the target of CYCLE or EXIT.
@@ -233,15 +227,6 @@ impl<'t> UnitLowerer<'t> {
             Some(name) => construct.name == Some(name),
             None => construct.is_loop,
         });
-        match target {
-            Some(construct) => {
-                if is_cycle {
-                    construct.cycle_target
-                } else {
-                    construct.exit_target
-                }
-            }
-            None => next,
-        }
+        target.map_or(next, |construct| if is_cycle { construct.cycle_target } else { construct.exit_target })
     }
 }

@@ -21,18 +21,10 @@ impl<'t> UnitLowerer<'t> {
         let site = self.site(id);
         let form = self.read_form(id, control.format);
         if matches!(form, ReadForm::Namelist(..) | ReadForm::UsedNamelist(_)) {
-            let (next, end, error) = self.read_successors(id, control, next);
+            let (next, on_end_of_file, on_error) = self.read_successors(id, control, next);
             let (unit, items, decimal_comma) = (None, Vec::new(), None);
-            let read = ReadStatement {
-                unit,
-                is_internal: true,
-                form,
-                items,
-                decimal_comma,
-                next,
-                on_end_of_file: end,
-                on_error: error,
-            };
+            let read =
+                ReadStatement { unit, is_internal: true, form, items, decimal_comma, next, on_end_of_file, on_error };
             return self.add_node(site, NodeKind::Read(Box::new(read)));
         }
         let has_default_modes = ["decimal", "blank", "pad"].iter().all(|mode| control.get(mode).is_none());
@@ -81,17 +73,14 @@ impl<'t> UnitLowerer<'t> {
         }
         let source = self.expressions.expression(id, unit);
         let input_items: Vec<InputItem> = transfer.items.iter().flat_map(|item| self.input_items(id, item)).collect();
-        let variables: Vec<_> =
-            self.expressions.variables.iter().map(|code_variable| code_variable.variable.clone()).collect();
+        let variables: Vec<_> = self.expressions.variables.iter().map(|code| code.variable.clone()).collect();
         let (mut items, mut targets) = (Vec::new(), Vec::new());
         for item in input_items {
             let InputItem::Reference(target, data_type) = item else { return None };
             let is_variable_or_element = matches!(target, DataExpression::Variable(_) | DataExpression::Element(..));
             let is_modelled = !matches!(data_type, DataType::Complex(_) | DataType::Character(None));
-            if !is_variable_or_element
-                || !is_modelled
-                || source.mentions(&|variable| Some(variable) == base_variable(&target))
-            {
+            let overwrites_source = source.mentions(&|variable| Some(variable) == base_variable(&target));
+            if !is_variable_or_element || !is_modelled || overwrites_source {
                 return None;
             }
             items.push((expression_text(&target, &variables, true), data_type));

@@ -53,7 +53,6 @@ impl<'t> UnitLowerer<'t> {
         control
     }
 
-    /// Lowers an input or output statement.
     pub(super) fn input_output(
         &mut self,
         id: StatementId,
@@ -75,12 +74,9 @@ impl<'t> UnitLowerer<'t> {
                     IoOperation::EndFile | IoOperation::Write => Positioning::Unknown,
                     _ => return after,
                 };
-                let Some(unit) = control.unit.filter(|unit| !matches!(unit.kind, ExpressionKind::Star)) else {
-                    return after;
-                };
-                if self.is_internal_file(id, unit) {
-                    return after;
-                }
+                let is_external =
+                    |unit: &&Syntax| !matches!(unit.kind, ExpressionKind::Star) && !self.is_internal_file(id, unit);
+                let Some(unit) = control.unit.filter(is_external) else { return after };
                 let unit = self.expressions.expression(id, unit);
                 let is_output = matches!(&unit, DataExpression::Constant(Value::Integer(0 | 6)));
                 if positioning == Positioning::Unknown && is_output {
@@ -150,7 +146,7 @@ impl<'t> UnitLowerer<'t> {
         type_.is_some_and(|type_| type_.base == BaseType::Character)
     }
 
-    fn text_of(&self, expression: Option<&Syntax>) -> Option<String> {
+    fn specifier_text(&self, expression: Option<&Syntax>) -> Option<String> {
         self.literal_text(expression?).map(|text| text.trim().to_ascii_lowercase())
     }
 
@@ -168,7 +164,7 @@ impl<'t> UnitLowerer<'t> {
         }
         let unit = control.unit.filter(|unit| !matches!(unit.kind, ExpressionKind::Star));
         let unit = unit.map(|unit| self.expressions.expression(id, unit));
-        let is_advancing = matches!(self.text_of(control.get("advance")).as_deref(), Some("yes"));
+        let is_advancing = matches!(self.specifier_text(control.get("advance")).as_deref(), Some("yes"));
         if control.get("eor").is_some() {
             return self.add_node(site, NodeKind::Unmodelled);
         }
@@ -188,10 +184,10 @@ impl<'t> UnitLowerer<'t> {
             }
             items.extend(lowered_items);
         }
-        let (ok, end, error) = self.read_successors(id, control, next);
-        let decimal_comma = self.text_of(control.get("decimal")).map(|mode| mode == "comma");
+        let (ok, on_end_of_file, on_error) = self.read_successors(id, control, next);
+        let decimal_comma = self.specifier_text(control.get("decimal")).map(|mode| mode == "comma");
         // The items do not cover variables that are not represented.
-        let after = match form {
+        let next = match form {
             UNKNOWN_GROUP => {
                 let ok = self.add_reference(id, Default::default(), CallKind::Reference, ok);
                 self.forget_changed(id, position, None, ok)
@@ -199,16 +195,8 @@ impl<'t> UnitLowerer<'t> {
             ReadForm::Unmodelled(_) => self.forget_changed(id, position, None, ok),
             _ => self.forget_symbols(site, unknown, ok),
         };
-        let read = ReadStatement {
-            unit,
-            is_internal: false,
-            form,
-            items,
-            decimal_comma,
-            next: after,
-            on_end_of_file: end,
-            on_error: error,
-        };
+        let read =
+            ReadStatement { unit, is_internal: false, form, items, decimal_comma, next, on_end_of_file, on_error };
         self.add_node(site, NodeKind::Read(Box::new(read)))
     }
 
@@ -227,11 +215,9 @@ impl<'t> UnitLowerer<'t> {
             ExpressionKind::Reference(reference) => {
                 if let Some(name) = reference.as_name()
                     && let Some(symbol) = self.resolved().symbol_at(id, name.name)
+                    && matches!(self.resolved().symbol(symbol).kind, SymbolKind::Namelist)
                 {
-                    let declaration = self.resolved().symbol(symbol);
-                    if matches!(declaration.kind, SymbolKind::Namelist) {
-                        return self.namelist_form(id, name.name);
-                    }
+                    return self.namelist_form(id, name.name);
                 }
                 match self.expressions.expression(id, format) {
                     DataExpression::Constant(Value::Character(text)) => {
@@ -247,7 +233,7 @@ impl<'t> UnitLowerer<'t> {
     /// Returns the text of the FORMAT statement with the given label.
     fn format_text(&self, label: i64) -> Option<String> {
         let label = u32::try_from(label).ok()?;
-        let statements = self.statements().iter().map(|&id| &self.tree().statements[id]);
+        let statements = self.statements.iter().map(|&id| &self.tree().statements[id]);
         let format_text = statements
             .filter(|statement| statement.label == Some(label))
             .find_map(|statement| if let StatementKind::Format(text) = &statement.kind { Some(*text) } else { None });
@@ -284,11 +270,9 @@ impl<'t> UnitLowerer<'t> {
                 };
                 let lower = self.expressions.expression(id, &implied.lower);
                 let upper = self.expressions.expression(id, &implied.upper);
-                let step = implied
-                    .step
-                    .as_ref()
-                    .map_or(DataExpression::integer(1), |expression| self.expressions.expression(id, expression));
-                let items = implied.items.iter().map(|item| self.input_items(id, item)).collect::<Vec<_>>().concat();
+                let step = implied.step.as_ref();
+                let step = step.map_or(DataExpression::integer(1), |step| self.expressions.expression(id, step));
+                let items = implied.items.iter().flat_map(|item| self.input_items(id, item)).collect();
                 vec![InputItem::Loop { variable, lower, upper, step, items }]
             }
             _ => vec![InputItem::Unknown(self.source_text(item))],
@@ -298,8 +282,7 @@ impl<'t> UnitLowerer<'t> {
     /// Lowers a designator in an input list to input items, or returns `None` if the items are unknown.
     fn reference_items(&mut self, id: StatementId, reference: &'t Reference) -> Option<Vec<InputItem>> {
         if self.expressions.structure_type(id, reference).is_some() {
-            let name = reference.as_name();
-            let symbol = name.and_then(|name| self.resolved().symbol_at(id, name.name));
+            let symbol = self.resolved().symbol_at(id, reference.as_name()?.name);
             let symbol = symbol.filter(|&symbol| self.resolved().symbol(symbol).shape.is_none())?;
             let leaves = self.expressions.leaves(symbol)?;
             let mut items = Vec::new();
@@ -359,7 +342,8 @@ impl<'t> UnitLowerer<'t> {
         let file = control.get("file").or(control.get("name"));
         let file_text = file.map(|file| self.source_text(file));
         let file = file.map(|file| self.file_name(id, file));
-        let has_specifier = |keyword: &str, value: &str| self.text_of(control.get(keyword)).as_deref() == Some(value);
+        let has_specifier =
+            |keyword: &str, value: &str| self.specifier_text(control.get(keyword)).as_deref() == Some(value);
         let is_stream = has_specifier("access", "stream") && !has_specifier("form", "formatted");
         let is_unformatted_or_direct =
             has_specifier("form", "unformatted") || has_specifier("access", "direct") || is_stream;

@@ -35,13 +35,7 @@ impl ExpressionLowerer<'_> {
         let declaration = self.resolved.symbol(symbol);
         let bounds: Vec<Bounds> = declaration.shape.as_ref().map_or(Vec::new(), |shape| shape_bounds(shape).collect());
         let mut leaves = Vec::new();
-        let start = Leaf {
-            path: String::new(),
-            type_: declaration.type_,
-            dimensions: vec![bounds.len()],
-            bounds,
-            has_bindings: false,
-        };
+        let start = Leaf { type_: declaration.type_, dimensions: vec![bounds.len()], bounds, ..Leaf::default() };
         self.add_leaves(start, &mut leaves, 0)?;
         Some(leaves)
     }
@@ -57,10 +51,8 @@ impl ExpressionLowerer<'_> {
         let is_scalar_variable = matches!(resolved.symbol(symbol).kind, SymbolKind::Variable)
             && resolved.part_shapes(tree, statement, structure).iter().all(Option::is_none)
             && !resolved.has_pointer_component(tree, statement, structure);
-        let (path, type_) = (
-            self.component_path(structure).filter(|_| is_scalar_variable)?,
-            resolved.type_of(tree, statement, structure),
-        );
+        let path = self.component_path(structure).filter(|_| is_scalar_variable)?;
+        let type_ = resolved.type_of(tree, statement, structure);
         let mut leaves = Vec::new();
         self.add_leaves(Leaf { path, type_, ..Leaf::default() }, &mut leaves, 0)?;
         if limits::exceeds!(leaves.len(), MAX_COPIED) || leaves.iter().any(|leaf| leaf.has_bindings) {
@@ -92,13 +84,11 @@ impl ExpressionLowerer<'_> {
             }
             let component_bounds: Vec<Bounds> =
                 component.shape.as_ref().map_or(Vec::new(), |shape| shape_bounds(shape).collect());
-            let brackets = if parent.dimensions.last().is_some_and(|&count| count > 0) { "()" } else { "" };
-            let mut dimensions = parent.dimensions.clone();
-            dimensions.push(component_bounds.len());
+            let parentheses = if parent.dimensions.last().is_some_and(|&count| count > 0) { "()" } else { "" };
             let leaf = Leaf {
-                path: format!("{}{brackets}%{}", parent.path, component.name),
+                path: format!("{}{parentheses}%{}", parent.path, component.name),
                 type_: component.type_,
-                dimensions,
+                dimensions: [&parent.dimensions[..], &[component_bounds.len()]].concat(),
                 has_bindings: parent.has_bindings || !table.bindings.is_empty(),
                 bounds: parent.bounds.iter().copied().chain(component_bounds).collect(),
             };

@@ -16,9 +16,8 @@ impl UnitLowerer<'_> {
             match &self.tree().statements[id].kind {
                 StatementKind::Namelist(groups) => {
                     for name in groups.iter().filter_map(|group| Some(group.name?.name)) {
-                        module
-                            .groups
-                            .extend(self.group_variables(id, name).map(|group| (self.text(name).to_owned(), group)));
+                        let group = self.group_variables(id, name);
+                        module.groups.extend(group.map(|group| (self.text(name).to_owned(), group)));
                     }
                 }
                 StatementKind::TypeDeclaration(declaration) => {
@@ -55,11 +54,8 @@ impl UnitLowerer<'_> {
                 let variable = self.expressions.variable(symbol, &path, type_, &bounds);
                 // In the data, a variable that USE renames has its original name, as gfortran reads it.
                 let origin = self.resolved().origin(self.tree(), symbol);
-                let name = format!(
-                    "{}{}",
-                    origin.map_or(self.text(self.resolved().symbol(symbol).name), |origin| origin.name),
-                    path.replace("()", "")
-                );
+                let name = origin.map_or(self.text(self.resolved().symbol(symbol).name), |origin| origin.name);
+                let name = format!("{name}{}", path.replace("()", ""));
                 variables.push(GroupVariable { name, variable, dimensions });
             }
         }

@@ -4,7 +4,7 @@ use camfort_semantics::procedures::{StopReport, is_error_message, literal_text, 
 use camfort_syntax::{Expression as Syntax, StatementId, StatementKind};
 
 use super::unit::UnitLowerer;
-use crate::code::{CodeNodeId, NodeKind, successors};
+use crate::code::{CodeNodeId, NodeKind, topological_order};
 use crate::expression::{DataExpression, DataOperator, Value};
 
 impl UnitLowerer<'_> {
@@ -62,10 +62,8 @@ impl UnitLowerer<'_> {
                 _ => false,
             })
         };
-        let before = (0..index)
-            .rev()
-            .map(|position| &statement(position).kind)
-            .find(|kind| !matches!(kind, StatementKind::Format(_)));
+        let mut earlier = (0..index).rev().map(|position| &statement(position).kind);
+        let before = earlier.find(|kind| !matches!(kind, StatementKind::Format(_)));
         let jumps =
             matches!(before, Some(StatementKind::Stop { .. } | StatementKind::Return(_) | StatementKind::GoTo(_)));
         jumps && is_named("err") && !is_named("end")
@@ -99,21 +97,13 @@ impl UnitLowerer<'_> {
     /// subprogram that always stops with an error message has no normal end.
     pub(super) fn ensure_normal_stop(&mut self) {
         let mut is_reachable = vec![false; self.nodes.len()];
-        let mut pending = vec![self.entry];
         let mut ends = false;
-        while let Some(node) = pending.pop() {
-            if std::mem::replace(&mut is_reachable[node], true) {
-                continue;
-            }
+        for node in topological_order(&self.nodes, self.entry) {
+            is_reachable[node] = true;
             ends |= matches!(self.nodes[node].kind, NodeKind::Stop | NodeKind::Return);
-            pending.extend(successors(&self.nodes[node].kind));
         }
-        let last = self
-            .message_stops
-            .iter()
-            .copied()
-            .filter(|&node| is_reachable[node])
-            .max_by_key(|&node| self.nodes[node].site);
+        let reachable_stops = self.message_stops.iter().copied().filter(|&node| is_reachable[node]);
+        let last = reachable_stops.max_by_key(|&node| self.nodes[node].site);
         let Some(last) = last.filter(|_| !ends) else { return };
         let is_error = matches!(&self.nodes[last].kind, NodeKind::Fail(message) if is_error_message(message));
         if self.is_main() || !is_error {

@@ -12,14 +12,14 @@ use camfort_semantics::flow::{Effects, FlowPosition};
 use camfort_semantics::names::{Resolved, ScopeId, SymbolId};
 use camfort_semantics::procedures::{FileProcedures, KnownProcedures};
 use camfort_syntax::{
-    Construct, DummyArgument, Intent, Name, Prefix, Statement, StatementId, StatementKind, Tree, Unit, UnitId,
-    UnitKind, declarative,
+    DummyArgument, Intent, Name, Prefix, Statement, StatementId, StatementKind, Tree, Unit, UnitId, UnitKind,
+    declarative,
 };
 use rustc_hash::FxHashMap;
 
 use super::blocks::CommonBlocks;
 use super::expression::ExpressionLowerer;
-use crate::code::{CodeLine, CodeNode, CodeNodeId, CodeVariable, FileCode, NodeKind, Owner, ProcedureCode};
+use crate::code::{CodeLine, CodeNode, CodeNodeId, FileCode, NodeKind, Owner, ProcedureCode};
 use crate::expression::{DataExpression, DataOperator};
 
 /// Lowers a file. `failures` specifies which calls and statements count as failures.
@@ -27,22 +27,20 @@ pub(crate) fn lower_file(view: &FileView<'_>, program: &ProgramCalls, failures: 
     let (tree, resolved) = (view.tree(), view.names());
     let calls = FileCalls::new(view, program);
     let (initial, blocks) = (InitialValues::new(tree, resolved), CommonBlocks::new(tree, resolved));
-    let path = view.path().display().to_string();
-    let paths = tree.source.texts.all().iter().map(|text| text.path.display().to_string()).collect::<Vec<_>>();
-    let paths: Arc<[String]> = paths.into();
+    let paths: Arc<[String]> = tree.source.texts.all().iter().map(|text| text.path.display().to_string()).collect();
     let known_procedures = KnownProcedures { changes_nothing: &|_| false, argument_effects: &|_| None };
     let entries = units_by_entry(tree);
-    let mut code =
-        FileCode { path: path.clone(), separate_procedures: separate_procedures(tree), ..FileCode::default() };
+    let path = view.path().display().to_string();
+    let mut code = FileCode { path, separate_procedures: separate_procedures(tree), ..FileCode::default() };
+    let shared = (&initial, &blocks, &entries);
     for (unit, program_unit) in tree.units.iter_enumerated() {
         if matches!(program_unit.kind, UnitKind::MainProgram | UnitKind::Subroutine | UnitKind::Function) {
             let effects = calls.procedures.effects_with_known_callees(unit, &known_procedures);
-            let mut lower = UnitLowerer::new(&calls, (&initial, &blocks, &entries), failures, unit, effects, view);
+            let mut lower = UnitLowerer::new(&calls, shared, failures, unit, effects, view);
             lower.lower_body();
-            code.procedures.push(lower.into_procedure(unit, &path, Arc::clone(&paths)));
+            code.procedures.push(lower.into_procedure(unit, Arc::clone(&paths)));
         } else if program_unit.kind == UnitKind::Module {
-            let lower =
-                UnitLowerer::new(&calls, (&initial, &blocks, &entries), failures, unit, Effects::default(), view);
+            let lower = UnitLowerer::new(&calls, shared, failures, unit, Effects::default(), view);
             code.modules.insert(tree.unit_path(unit), lower.into_module());
         }
     }
@@ -97,6 +95,7 @@ pub(super) struct UnitLowerer<'t> {
     pub(super) procedures: &'t FileProcedures<'t>,
     pub(super) failures: &'t FailureOptions,
     effects: Effects,
+    /// The statements of the program unit, without those of contained procedures.
     pub(super) statements: &'t [StatementId],
     pub(super) path: String,
     pub(super) calls: &'t FileCalls<'t>,
@@ -130,10 +129,10 @@ impl<'t> UnitLowerer<'t> {
     ) -> Self {
         let procedures = &calls.procedures;
         let (tree, resolved) = (procedures.tree, procedures.resolved);
-        let own_statements = procedures.statements(unit);
+        let statements = procedures.statements(unit);
         let scope = unit_scope(procedures, unit);
         let mut dummies = FxHashMap::default();
-        if let (Some(subprogram), Some(&last)) = (procedures.subprogram(unit), own_statements.last()) {
+        if let (Some(subprogram), Some(&last)) = (procedures.subprogram(unit), statements.last()) {
             for (position, dummy) in subprogram.dummies.iter().enumerate() {
                 if let DummyArgument::Name(name) = dummy
                     && let Some(symbol) = resolved.symbol_at(last, name.name)
@@ -142,15 +141,15 @@ impl<'t> UnitLowerer<'t> {
                 }
             }
         }
-        let mut lowering = ExpressionLowerer::new(tree, resolved, scope, dummies, (initial, blocks.for_unit(unit)));
-        own_statements.iter().for_each(|&id| lowering.record_statement(id));
+        let mut expressions = ExpressionLowerer::new(tree, resolved, scope, dummies, (initial, blocks.for_unit(unit)));
+        statements.iter().for_each(|&id| expressions.record_statement(id));
         UnitLowerer {
-            expressions: lowering,
+            expressions,
             nodes: Vec::new(),
             procedures,
             failures,
             effects,
-            statements: own_statements,
+            statements,
             path: view.path().display().to_string(),
             calls,
             labels: FxHashMap::default(),
@@ -176,11 +175,6 @@ impl<'t> UnitLowerer<'t> {
 
     pub(super) fn text(&self, name: Name) -> &'t str {
         self.tree().names.text(name)
-    }
-
-    /// Returns the statements of the program unit, without those of contained procedures.
-    pub(super) fn statements(&self) -> &'t [StatementId] {
-        self.statements
     }
 
     pub(super) fn add_node(&mut self, site: CodeLine, kind: NodeKind) -> CodeNodeId {
@@ -248,7 +242,7 @@ impl<'t> UnitLowerer<'t> {
         }
     }
 
-    fn into_procedure(mut self, unit: UnitId, path: &str, paths: Arc<[String]>) -> ProcedureCode {
+    fn into_procedure(mut self, unit: UnitId, paths: Arc<[String]>) -> ProcedureCode {
         // Callers cannot track changes through a pointer either.
         let targets = self.expressions.dummies.keys().copied().filter(|&dummy| self.resolved().symbol(dummy).is_target);
         targets.collect::<Vec<_>>().into_iter().for_each(|dummy| self.expressions.create_variables(dummy));
@@ -261,16 +255,14 @@ impl<'t> UnitLowerer<'t> {
             _ => None,
         };
         let result = self.procedures.function(unit).and_then(|function| {
-            let symbol = self
-                .resolved()
-                .symbol_at(*self.statements.last()?, function.suffix.result.unwrap_or(function.name).name)?;
-            let is_scalar =
-                |variable: &CodeVariable| variable.variable.bounds.is_empty() && variable.variable.data_type.is_some();
-            self.expressions
-                .variables_of(symbol)
-                .into_iter()
-                .find(|variable| is_scalar(&self.expressions.variables[variable.index()]))
+            let name = function.suffix.result.unwrap_or(function.name).name;
+            let symbol = self.resolved().symbol_at(*self.statements.last()?, name)?;
+            self.expressions.variables_of(symbol).into_iter().find(|id| {
+                let variable = &self.expressions.variables[id.index()].variable;
+                variable.bounds.is_empty() && variable.data_type.is_some()
+            })
         });
+        let blocks = self.expressions.common_blocks;
         ProcedureCode {
             result,
             name: subprogram.map_or(String::new(), |subprogram| self.text(subprogram.name.name).to_owned()),
@@ -278,17 +270,12 @@ impl<'t> UnitLowerer<'t> {
             scope: self.expressions.scope,
             is_main: tree.units[unit].kind == UnitKind::MainProgram,
             is_external: tree.units[unit].parent.is_none(),
-            path: path.to_owned(),
+            path: self.path,
             paths,
             variables: self.expressions.variables,
             dummy_count: subprogram.map_or(0, |subprogram| subprogram.dummies.len()),
             entries: self.statements.iter().filter_map(entry).collect(),
-            common_blocks: self
-                .expressions
-                .common_blocks
-                .iter()
-                .map(|block| (block.name.clone(), block.layout.clone()))
-                .collect(),
+            common_blocks: blocks.iter().map(|block| (block.name.clone(), block.layout.clone())).collect(),
             messages: self.messages,
             unclear_stops: self.unclear_stops,
             has_doubtful_bounds: self.expressions.has_doubtful_bounds,
@@ -314,19 +301,18 @@ impl<'t> UnitLowerer<'t> {
     }
 
     /// Lowers the unit's statements from index `from` up to index `to`. Execution then continues at `next`.
-    pub(super) fn sequence(&mut self, from: usize, to: usize, next: CodeNodeId) -> CodeNodeId {
+    pub(super) fn sequence(&mut self, from: usize, to: usize, mut next: CodeNodeId) -> CodeNodeId {
         let mut elements = Vec::new();
         let mut index = from;
         while index < to {
             let id = self.statements[index];
             let construct = self.tree().construct_of[id].map(|construct_id| &self.tree().constructs[construct_id]);
-            let opened = self.opened_construct(id, construct);
+            let opened = construct.filter(|construct| construct.headers.first() == Some(&id));
             let end =
                 opened.map_or(index + 1, |construct| self.statement_index(construct.last) + 1).clamp(index + 1, to);
             elements.push((index, end, opened));
             index = end;
         }
-        let mut next = next;
         for (start, end, opened) in elements.into_iter().rev() {
             let id = self.statements[start];
             let node = match opened {
@@ -358,11 +344,6 @@ impl<'t> UnitLowerer<'t> {
         source.missing_includes.iter().any(|(span, _)| gap.contains(&span.start))
             && source.texts.index_at(previous.span.start) == source.texts.index_at(gap.end)
             && !matches!(previous.kind, declarative!())
-    }
-
-    /// Returns the outermost construct that a statement opens.
-    fn opened_construct(&self, id: StatementId, innermost: Option<&'t Construct>) -> Option<&'t Construct> {
-        innermost.filter(|construct| construct.headers.first() == Some(&id))
     }
 
     /// Returns a statement's index among the unit's own statements.
@@ -451,7 +432,7 @@ impl<'t> UnitLowerer<'t> {
             StatementKind::Cycle(name) => self.jump_target(name.map(|name| name.name), true, next),
             StatementKind::Exit(name) => self.jump_target(name.map(|name| name.name), false, next),
             StatementKind::Return(_) => self.add_node(site, NodeKind::Return),
-            StatementKind::Stop { is_error_stop: error, code, .. } => self.stop(id, *error, code.as_deref()),
+            StatementKind::Stop { is_error_stop, code, .. } => self.stop(id, *is_error_stop, code.as_deref()),
             StatementKind::Call { .. } | StatementKind::Assignment { .. }
                 if let Some(call) = self.principal_call(id) =>
             {

@@ -36,11 +36,8 @@ impl Catalogue {
             catalogue.conditions = StartupConditions::new(collector, failures);
         }
         for group in &mut catalogue.groups {
-            for member in &mut group.members {
-                add_conditions(member, member.name.clone(), &|name| {
-                    catalogue.conditions.texts_for_variable(&group.name, name)
-                });
-            }
+            let conditions = |name: &str| catalogue.conditions.texts_for_variable(&group.name, name);
+            group.members.iter_mut().for_each(|member| add_conditions(member, member.name.clone(), &conditions));
         }
         catalogue
     }
@@ -75,10 +72,8 @@ impl Catalogue {
         let mut declarations = DeclarationIndex::default();
         for &(path, file) in files {
             for (key, group) in &file.groups {
-                declared
-                    .entry(key)
-                    .or_insert_with(|| NamelistGroup { members: Vec::new(), ..group.clone() })
-                    .merge(group);
+                let empty_group = || NamelistGroup { members: Vec::new(), ..group.clone() };
+                declared.entry(key).or_insert_with(empty_group).merge(group);
             }
             for declaration in &file.declarations {
                 declarations.entry((path, &declaration.key)).or_insert(declaration);

@@ -121,9 +121,9 @@ fn unset_variables(catalogue: &Catalogue, outline: &NamelistOutline) -> Vec<Stri
     for candidates in outline.groups.iter().map(|group| catalogue.groups_named(&group.name.text)) {
         let Some(group) = candidates.first() else { continue };
         for member in group.members.iter().filter(|member| member.data_type.is_some() && seen.insert(&member.name)) {
-            if candidates.iter().all(|candidate| {
-                candidate.member(&[&member.name]).is_some_and(|declaration| declaration.default.is_none())
-            }) {
+            let lacks_default =
+                |group: &NamelistGroup| group.member(&[&member.name]).is_some_and(|same| same.default.is_none());
+            if candidates.iter().all(lacks_default) {
                 unset.push(member);
             }
         }
@@ -145,36 +145,33 @@ fn check_groups(
 ) -> NamelistCheck {
     let mut check = NamelistCheck::default();
     check.coverage.groups = outline.groups.len();
-    for input_group in &outline.groups {
-        let name = &input_group.name.text;
+    for occurrence in &outline.groups {
+        let name = &occurrence.name.text;
         let candidates = catalogue.groups_named(name);
         if catalogue.is_undeclared(name) {
             add_once(&mut check.coverage.undeclared_groups, name);
         } else if candidates.is_empty() {
             add_once(&mut check.coverage.unread_groups, name);
-            check.findings.push(messages.unknown_group(catalogue, input_group));
+            check.findings.push(messages.unknown_group(catalogue, occurrence));
         } else {
             let context = contexts.get(name.as_str());
             let allocated: Vec<NamelistGroup> =
                 candidates.iter().map(|group| with_allocated_bounds(group, context)).collect();
             let mut readings = Vec::new();
             for &decimal_comma in catalogue.decimal_modes() {
-                let read = |declared| {
-                    GroupMatch { catalogue, messages, occurrence: input_group, declaration: declared, decimal_comma }
-                        .read()
-                };
+                let read =
+                    |declaration| GroupMatch { catalogue, messages, occurrence, declaration, decimal_comma }.read();
                 readings.extend(allocated.iter().map(read));
             }
-            let mut interpretation = combine_readings(readings);
-            add_ending_fault(messages, input_group, &mut interpretation);
+            let mut reading = combine_readings(readings);
+            add_ending_fault(messages, occurrence, &mut reading);
             if let Some(reason) = context.and_then(|context| context.doubt) {
-                let errors =
-                    interpretation.faults.iter_mut().filter(|(_, finding)| finding.severity == Severity::Error);
+                let errors = reading.faults.iter_mut().filter(|(_, finding)| finding.severity == Severity::Error);
                 errors.for_each(|(_, finding)| finding.lower_severity(reason));
-            } else if interpretation.faults.is_empty() {
-                check.findings.extend(undefined_variables(messages, outline, input_group, candidates));
+            } else if reading.faults.is_empty() {
+                check.findings.extend(undefined_variables(messages, outline, occurrence, candidates));
             }
-            check.add(messages, input_group, interpretation);
+            check.add(messages, occurrence, reading);
         }
     }
     check
@@ -194,18 +191,18 @@ fn with_allocated_bounds(group: &NamelistGroup, context: Option<&ReadContext<'_>
 }
 
 impl NamelistCheck {
-    fn add(&mut self, messages: FileMessages<'_>, input_group: &OutlineGroup, interpretation: GroupReading) {
-        let values: usize = input_group.assignments.iter().map(|assignment| assignment.values.len()).sum();
+    fn add(&mut self, messages: FileMessages<'_>, occurrence: &OutlineGroup, reading: GroupReading) {
+        let values: usize = occurrence.assignments.iter().map(|assignment| assignment.values.len()).sum();
         self.coverage.checked_groups += 1;
-        self.coverage.values += values - interpretation.skipped_values;
-        self.coverage.skipped_values += interpretation.skipped_values;
+        self.coverage.values += values - reading.skipped_values;
+        self.coverage.skipped_values += reading.skipped_values;
         self.supplied_groups.push(SuppliedGroup {
-            name: input_group.name.text.clone(),
-            position: messages.position(input_group.range.start),
-            values: interpretation.values,
-            is_complete: interpretation.faults.is_empty() && interpretation.skipped_values == 0,
+            name: occurrence.name.text.clone(),
+            position: messages.position(occurrence.range.start),
+            values: reading.values,
+            is_complete: reading.faults.is_empty() && reading.skipped_values == 0,
         });
-        self.findings.extend(interpretation.faults.into_iter().map(|(_, finding)| finding));
+        self.findings.extend(reading.faults.into_iter().map(|(_, finding)| finding));
     }
 }
 
@@ -223,9 +220,8 @@ fn combine_readings(mut readings: Vec<GroupReading>) -> GroupReading {
     let Some(mut best) = best.map(|index| readings.swap_remove(index)) else { return GroupReading::default() };
     for alternative in &readings {
         best.faults.retain_mut(|(assignment, finding)| {
-            let matching_faults =
-                alternative.faults.iter().filter(|(other_assignment, _)| other_assignment == assignment);
-            let severity = matching_faults.map(|(_, other_finding)| other_finding.severity).max();
+            let same_faults = alternative.faults.iter().filter(|(other, _)| other == assignment);
+            let severity = same_faults.map(|(_, other)| other.severity).max();
             if severity.is_some_and(|severity| severity < finding.severity) {
                 finding.lower_severity(InputReason::OtherReading);
             }
@@ -236,21 +232,21 @@ fn combine_readings(mut readings: Vec<GroupReading>) -> GroupReading {
 }
 
 /// Reports a group that has no terminator, or that ends at a `/` inside a value such as `1/3` or `/data/run`.
-fn add_ending_fault(messages: FileMessages<'_>, input_group: &OutlineGroup, interpretation: &mut GroupReading) {
-    let Some(terminator) = &input_group.terminator else {
+fn add_ending_fault(messages: FileMessages<'_>, occurrence: &OutlineGroup, reading: &mut GroupReading) {
+    let Some(terminator) = &occurrence.terminator else {
         // An unclosed string may contain the terminator, and is already reported.
-        if input_group.assignments.last().is_none_or(|last| last.unclosed_string.is_none()) {
-            interpretation.faults.push((None, messages.unclosed_group(input_group)));
+        if occurrence.assignments.last().is_none_or(|last| last.unclosed_string.is_none()) {
+            reading.faults.push((None, messages.unclosed_group(occurrence)));
         }
         return;
     };
-    let Some(last) = input_group.assignments.last() else { return };
-    let (text, index) = (&messages.text.bytes, Some(input_group.assignments.len() - 1));
+    let Some(last) = occurrence.assignments.last() else { return };
+    let (text, index) = (&messages.text.bytes, Some(occurrence.assignments.len() - 1));
     let is_slash_in_word =
         text[terminator.start] == b'/' && text.get(terminator.end).is_some_and(u8::is_ascii_alphanumeric);
     let is_in_value = last.values.last().is_none_or(|value| value.end == terminator.start);
-    if is_slash_in_word && is_in_value && interpretation.faults.iter().all(|(assignment, _)| *assignment != index) {
-        interpretation.faults.push((index, messages.slash_in_value(last, terminator)));
+    if is_slash_in_word && is_in_value && reading.faults.iter().all(|(assignment, _)| *assignment != index) {
+        reading.faults.push((index, messages.slash_in_value(last, terminator)));
     }
 }
 
@@ -259,19 +255,18 @@ fn add_ending_fault(messages: FileMessages<'_>, input_group: &OutlineGroup, inte
 fn undefined_variables(
     messages: FileMessages<'_>,
     outline: &NamelistOutline,
-    input_group: &OutlineGroup,
+    occurrence: &OutlineGroup,
     candidates: &[NamelistGroup],
 ) -> Vec<Finding> {
-    let occurrences = outline.groups.iter().filter(|group| group.name.text == input_group.name.text);
+    let occurrences = outline.groups.iter().filter(|group| group.name.text == occurrence.name.text);
     let assignments = || occurrences.clone().flat_map(|group| &group.assignments);
     let mut findings = Vec::new();
     for member in candidates.iter().take(1).flat_map(|group| &group.members) {
         let Some(use_site) = &member.required_by else { continue };
-        let requires = |group: &NamelistGroup| {
-            group.member(&[&member.name]).is_some_and(|declaration| declaration.required_by.is_some())
-        };
+        let requires =
+            |group: &NamelistGroup| group.member(&[&member.name]).is_some_and(|same| same.required_by.is_some());
         if candidates.iter().all(requires) && assignments().all(|assignment| assignment.names[0].text != member.name) {
-            findings.push(messages.undefined_variable(input_group, member, use_site));
+            findings.push(messages.undefined_variable(occurrence, member, use_site));
         }
     }
     findings

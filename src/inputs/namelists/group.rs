@@ -31,17 +31,15 @@ impl NamelistGroup {
     pub fn member(&self, path: &[&str]) -> Option<&GroupMember> {
         let (first, components) = path.split_first()?;
         let variable = self.members.iter().find(|member| member.name == *first)?;
-        components
-            .iter()
-            .try_fold(variable, |member, name| member.components.iter().find(|component| component.name == *name))
+        components.iter().try_fold(variable, |member, name| member.components.iter().find(|part| part.name == *name))
     }
 
     /// Adds the members that this group has in another preprocessor branch, or in a scope that extends the group.
     pub(super) fn merge(&mut self, other: &NamelistGroup) {
         self.may_be_incomplete |= other.may_be_incomplete;
         for member in &other.members {
-            match self.members.iter_mut().find(|existing_member| existing_member.name == member.name) {
-                Some(existing_member) => existing_member.merge(member),
+            match self.members.iter_mut().find(|existing| existing.name == member.name) {
+                Some(existing) => existing.merge(member),
                 None => self.members.push(member.clone()),
             }
         }
@@ -143,15 +141,11 @@ impl GroupMember {
         if self.bounds.len() != other.bounds.len() || names(self) != names(other) {
             (self.data_type, self.components) = (None, Vec::new());
         }
-        self.data_type =
-            self.data_type.zip(other.data_type).and_then(|(own_type, other_type)| common_type(own_type, other_type));
+        self.data_type = self.data_type.zip(other.data_type).and_then(|(own, other)| common_type(own, other));
         for (bounds, other_bounds) in self.bounds.iter_mut().zip(&other.bounds) {
             *bounds = bounds.zip(*other_bounds).map(|(left, right)| (left.0.min(right.0), left.1.max(right.1)));
         }
-        self.components
-            .iter_mut()
-            .zip(&other.components)
-            .for_each(|(component, other_component)| component.merge(other_component));
+        self.components.iter_mut().zip(&other.components).for_each(|(own, other)| own.merge(other));
         self.is_unaliased &= other.is_unaliased;
     }
 }
@@ -159,12 +153,12 @@ impl GroupMember {
 /// Returns a type that can hold all values of both types, if the two differ only in kind or length.
 fn common_type(left: DataType, right: DataType) -> Option<DataType> {
     Some(match (left, right) {
-        (DataType::Integer(left_kind), DataType::Integer(right_kind)) => DataType::Integer(left_kind.max(right_kind)),
-        (DataType::Real(left_kind), DataType::Real(right_kind)) => DataType::Real(left_kind.max(right_kind)),
-        (DataType::Complex(left_kind), DataType::Complex(right_kind)) => DataType::Complex(left_kind.max(right_kind)),
-        (DataType::Logical(left_kind), DataType::Logical(right_kind)) => DataType::Logical(left_kind.max(right_kind)),
-        (DataType::Character(left_length), DataType::Character(right_length)) => {
-            DataType::Character(left_length.zip(right_length).map(|(left, right)| left.max(right)))
+        (DataType::Integer(left), DataType::Integer(right)) => DataType::Integer(left.max(right)),
+        (DataType::Real(left), DataType::Real(right)) => DataType::Real(left.max(right)),
+        (DataType::Complex(left), DataType::Complex(right)) => DataType::Complex(left.max(right)),
+        (DataType::Logical(left), DataType::Logical(right)) => DataType::Logical(left.max(right)),
+        (DataType::Character(left), DataType::Character(right)) => {
+            DataType::Character(left.zip(right).map(|(left, right)| left.max(right)))
         }
         _ => return None,
     })

@@ -21,9 +21,9 @@ pub(super) fn group_member(view: &FileView<'_>, id: SymbolId) -> GroupMember {
     let type_ = symbol.type_.filter(|_| matches!(symbol.kind, SymbolKind::Variable) && !symbol.is_doubtful);
     let member = typed_member(view, name, type_, symbol.shape.as_ref(), 0);
     let has_aliases = symbol.in_common || symbol.is_equivalenced || symbol.is_target || symbol.is_pointer;
-    let is_plain = member.data_type.is_some() && !(has_aliases || symbol.is_dummy || symbol.is_volatile);
+    let is_unaliased = member.data_type.is_some() && !(has_aliases || symbol.is_dummy || symbol.is_volatile);
     let is_allocatable = symbol.is_allocatable || symbol.is_pointer;
-    GroupMember { key, is_unaliased: is_plain, is_allocatable, is_undeclared: type_.is_none(), ..member }
+    GroupMember { key, is_unaliased, is_allocatable, is_undeclared: type_.is_none(), ..member }
 }
 
 fn typed_member(
@@ -79,7 +79,7 @@ fn components(view: &FileView<'_>, structure: &DerivedTypeTable, depth: usize) -
 }
 
 /// Formats bounds as they are shown to the user, such as `(0:1, 3)`.
-pub(super) fn shape_text(bounds: &[Option<(i64, i64)>]) -> String {
+pub(crate) fn shape_text(bounds: &[Option<(i64, i64)>]) -> String {
     let dimension = |bounds: &Option<(i64, i64)>| match bounds {
         Some((1, upper)) => upper.to_string(),
         Some((lower, upper)) => format!("{lower}:{upper}"),

@@ -103,17 +103,14 @@ impl FileMessages<'_> {
             finding.add_remark(format!("It belongs to {} other groups, such as {}", owners.len(), owners[0]));
         } else if !owners.is_empty() {
             finding.add_remark(format!("It belongs to the group {}", owners.join(" or ")));
-        } else if let Some(name) =
-            nearest_name(&unknown.text, &mut siblings.iter().map(|sibling| sibling.spelling.as_str()))
-        {
+        } else if let Some(name) = nearest_name(&unknown.text, &mut siblings.iter().map(|member| &*member.spelling)) {
             finding.propose_replacement(self.location(&unknown.range), name);
         }
         finding.add_remark(format!("The group is declared at {}", group.declaration));
         with_read_location(finding, group)
     }
 
-    /// Reports a string without a closing quote. `is_fatal` is true if the string makes the READ fail, and the finding is
-    /// then an error.
+    /// Reports a string without a closing quote. The finding is an error if the string makes the READ fail.
     pub(super) fn unclosed_string(self, entry: &OutlineAssignment, string: &Range<usize>, is_fatal: bool) -> Finding {
         let name = entry.path().join("%");
         let message = format!("The string for '{name}' has no closing quote");
@@ -155,9 +152,7 @@ impl FileMessages<'_> {
         let message = format!("No READ statement uses the namelist group '{}'", group.name.text);
         let mut finding = Finding::new(&rules::UNKNOWN_NAMELIST_GROUP, location.clone(), message);
         finding.add_subject(&group.name.text);
-        if let Some(name) =
-            nearest_name(&group.name.text, &mut catalogue.groups().iter().map(|candidate| candidate.name.as_str()))
-        {
+        if let Some(name) = nearest_name(&group.name.text, &mut catalogue.groups().iter().map(|known| &*known.name)) {
             finding.propose_replacement(location, name);
         }
         finding

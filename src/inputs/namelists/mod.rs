@@ -32,6 +32,7 @@ pub use catalogue::Catalogue;
 pub use checker::NamelistCoverage;
 pub(crate) use checker::check_namelists;
 pub use group::{CodeRange, GroupMember, NamelistGroup};
+pub(crate) use members::shape_text;
 pub use outline::{NamelistOutline, OutlineAssignment, OutlineGroup, OutlineName};
 pub use schema::reference_schema;
 pub use table::{reference_markdown, reference_text};

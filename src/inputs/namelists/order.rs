@@ -27,10 +27,10 @@ pub(super) fn certainly_executed_from(tree: &Tree, first: StatementId) -> Vec<St
     let statements = (first.index()..=tree.units[unit].last.index()).map(StatementId::new);
     let statements: Vec<StatementId> = statements.filter(|&id| tree.unit_of[id] == Some(unit)).collect();
     let (jumps, is_nested) = (Jumps::new(tree, &statements), enclosing_construct(tree, first).is_some());
-    let (mut certain_uses, mut skipped_until) = (Vec::new(), first);
+    let (mut certain, mut skipped_until) = (Vec::new(), first);
     for id in statements {
         if id >= skipped_until && is_in_block_of(tree, first, id) {
-            certain_uses.push(id);
+            certain.push(id);
         }
         let kind = tree.statements[id].kind.executed_statement();
         let may_leave =
@@ -43,5 +43,5 @@ pub(super) fn certainly_executed_from(tree: &Tree, first: StatementId) -> Vec<St
             skipped_until = jumps.targets(id).fold(skipped_until, Ord::max);
         }
     }
-    certain_uses
+    certain
 }

@@ -149,12 +149,8 @@ impl OutlineScanner<'_> {
                 offset += 1;
             } else if let Some((names, end)) = self.designator(offset) {
                 assignments.last_mut().into_iter().for_each(|previous| previous.range.end = offset);
-                assignments.push(OutlineAssignment {
-                    names,
-                    range: offset..end,
-                    values: Vec::new(),
-                    unclosed_string: None,
-                });
+                let range = offset..end;
+                assignments.push(OutlineAssignment { names, range, values: Vec::new(), unclosed_string: None });
                 offset = end;
             } else {
                 let (end, unclosed_string) = self.value_end(offset);
@@ -191,8 +187,8 @@ impl OutlineScanner<'_> {
         }
     }
 
-    /// Returns the offset after the value that starts at `offset`. A value is at least one byte long. If the value is an
-    /// unclosed string, also returns the string's range.
+    /// Returns the offset after the value that starts at `offset`. A value is at least one byte long. If the value is
+    /// an unclosed string, also returns the string's range.
     fn value_end(self, offset: usize) -> (usize, Option<Range<usize>>) {
         let digits_end = self.skip_while(offset, |byte| byte.is_ascii_digit());
         let start = if digits_end > offset && self.byte(digits_end) == Some(b'*') { digits_end + 1 } else { offset };

@@ -49,12 +49,8 @@ pub fn reference_markdown(catalogue: &Catalogue) -> String {
         for ReferenceRow { cells, member } in rows(group) {
             let comment = escaped(&member.comment).replace('<', "\\<").replace('*', "\\*");
             let conditions: Vec<String> = member.conditions.iter().map(code).collect();
-            let _ = writeln!(
-                text,
-                "| {} | {comment} | {} |",
-                cells.each_ref().map(code).join(" | "),
-                conditions.join(", ")
-            );
+            let cells = cells.each_ref().map(code).join(" | ");
+            let _ = writeln!(text, "| {cells} | {comment} | {} |", conditions.join(", "));
         }
     }
     text

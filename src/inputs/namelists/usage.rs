@@ -46,9 +46,8 @@ impl FileUsage {
         for (id, statement) in tree.statements.iter_enumerated() {
             if let StatementKind::Unparsed(_) = statement.kind {
                 let text = String::from_utf8_lossy(tree.source.texts.bytes(statement.span)).to_ascii_lowercase();
-                usage.defined_variables.extend(
-                    text.split(|character: char| !character.is_alphanumeric() && character != '_').map(str::to_owned),
-                );
+                let words = text.split(|character: char| !character.is_alphanumeric() && character != '_');
+                usage.defined_variables.extend(words.map(str::to_owned));
             }
             add_definitions(view, id, &mut symbols);
         }
@@ -101,18 +100,14 @@ impl<'f> ProgramUsage<'f> {
             }
             pending.extend(procedure.calls.iter().rev().filter_map(|callee| by_name.remove(callee.as_str())?));
         }
-        ProgramUsage {
-            defined_variables: files.iter().flat_map(|file| &file.defined_variables).map(String::as_str).collect(),
-            first_uses,
-        }
+        let defined_variables = files.iter().flat_map(|file| &file.defined_variables).map(String::as_str).collect();
+        ProgramUsage { defined_variables, first_uses }
     }
 
     /// Returns a use of `variable` that is certainly executed, provided that only a namelist READ may define the
     /// variable. `after_read` lists the uses that certainly follow that READ.
     pub(super) fn undefined_use(&self, variable: &EntityKey, after_read: &[CertainUse]) -> Option<CodeRange> {
-        if self.defined_variables.contains(variable.name.as_str())
-            || self.defined_variables.contains(variable.last_name())
-        {
+        if [variable.name.as_str(), variable.last_name()].iter().any(|name| self.defined_variables.contains(name)) {
             return None;
         }
         let nearest = after_read.iter().find(|(name, _)| *name == variable.name).map(|(_, range)| range);

@@ -17,114 +17,105 @@ pub(crate) fn slice(steps: &mut Vec<Step>) {
     prune(steps);
 }
 
-fn mark_expression(expression: &DataExpression, live_variables: &mut RelevantVariables) {
+fn mark_expression(expression: &DataExpression, live: &mut RelevantVariables) {
     expression.for_each_variable(&mut |variable| {
-        live_variables.insert(variable);
+        live.insert(variable);
     });
 }
 
-/// Adds to `live_variables` the variables that the steps use to compute the variables already in `live_variables`. Returns whether any
+/// Adds to `live` the variables that the steps use to compute the variables already in `live`. Returns whether any
 /// step must stay in the reading plan.
-fn mark_steps(steps: &[Step], live_variables: &mut RelevantVariables) -> bool {
+fn mark_steps(steps: &[Step], live: &mut RelevantVariables) -> bool {
     let mut is_needed = false;
     for step in steps.iter().rev() {
-        let has_parts = step
-            .nested_steps()
-            .into_iter()
-            .fold(false, |has_needed_part, part| mark_steps(part, live_variables) | has_needed_part);
-        is_needed |= mark_step(step, has_parts, live_variables);
+        let has_parts = step.nested_steps().into_iter().fold(false, |any, part| mark_steps(part, live) | any);
+        is_needed |= mark_step(step, has_parts, live);
     }
     is_needed
 }
 
 /// Like `mark_steps`, for one step without its nested steps. `has_parts` is true if a nested step must stay in the
 /// reading plan.
-fn mark_step(step: &Step, has_parts: bool, live_variables: &mut RelevantVariables) -> bool {
+fn mark_step(step: &Step, has_parts: bool, live: &mut RelevantVariables) -> bool {
     match step {
-        Step::Read(read) => mark_read(read, live_variables),
-        Step::Set(target, value)
-            if base_variable(target).is_some_and(|variable| live_variables.contains(&variable)) =>
-        {
-            mark_expression(target, live_variables);
-            mark_expression(value, live_variables);
+        Step::Read(read) => mark_read(read, live),
+        Step::Set(target, value) if base_variable(target).is_some_and(|variable| live.contains(&variable)) => {
+            mark_expression(target, live);
+            mark_expression(value, live);
         }
-        Step::Allocate(variable, bounds) if live_variables.contains(variable) => {
-            bounds.iter().flatten().for_each(|bound| mark_expression(bound, live_variables))
+        Step::Allocate(variable, bounds) if live.contains(variable) => {
+            bounds.iter().flatten().for_each(|bound| mark_expression(bound, live))
         }
-        Step::Either(branches) if has_parts => {
-            branches.iter().for_each(|branch| mark_expression(&branch.when, live_variables))
-        }
+        Step::Either(branches) if has_parts => branches.iter().for_each(|branch| mark_expression(&branch.when, live)),
         Step::Set(..) | Step::Allocate(..) | Step::Either(_) => return false,
-        Step::Forget(variables) => return variables.iter().any(|variable| live_variables.contains(variable)),
+        Step::Forget(variables) => return variables.iter().any(|variable| live.contains(variable)),
         Step::Repeat(repeat) => {
             if let Some(count) = &repeat.count {
-                mark_expression(&count.lower, live_variables);
-                mark_expression(&count.upper, live_variables);
+                mark_expression(&count.lower, live);
+                mark_expression(&count.upper, live);
             }
         }
-        Step::Exit(condition, _) | Step::Cycle(condition, _) => mark_expression(condition, live_variables),
+        Step::Exit(condition, _) | Step::Cycle(condition, _) => mark_expression(condition, live),
         Step::Block(_) | Step::Rewind(_) | Step::Back(_) | Step::Move(_) | Step::Reopen(_) | Step::Lost(_) => {}
     }
     true
 }
 
-fn mark_read(read: &ReadStep, live_variables: &mut RelevantVariables) {
-    read.needs.iter().for_each(|requirement| mark_expression(&requirement.condition, live_variables));
-    read.items.iter().for_each(|item| mark_item(item, live_variables));
+fn mark_read(read: &ReadStep, live: &mut RelevantVariables) {
+    read.needs.iter().for_each(|requirement| mark_expression(&requirement.condition, live));
+    read.items.iter().for_each(|item| mark_item(item, live));
     if let PlannedForm::Namelist(_, variables) = &read.form {
-        live_variables.extend(variables.iter().map(|member| member.variable));
+        live.extend(variables.iter().map(|member| member.variable));
     }
 }
 
-fn mark_item(item: &PlanItem, live_variables: &mut RelevantVariables) {
+fn mark_item(item: &PlanItem, live: &mut RelevantVariables) {
     match item {
-        PlanItem::Value(reference, _) => mark_expression(reference, live_variables),
+        PlanItem::Value(reference, _) => mark_expression(reference, live),
         PlanItem::Loop(_, lower, upper, step, items) => {
-            [lower, upper, step].into_iter().for_each(|expression| mark_expression(expression, live_variables));
-            items.iter().for_each(|item| mark_item(item, live_variables));
+            [lower, upper, step].into_iter().for_each(|expression| mark_expression(expression, live));
+            items.iter().for_each(|item| mark_item(item, live));
         }
         PlanItem::Unknown(_) => {}
     }
 }
 
 /// Removes each plan step that defines no variable needed by a later step. The steps are visited in reverse order.
-fn retain_relevant(steps: &mut Vec<Step>, live_variables: &mut RelevantVariables) {
+fn retain_relevant(steps: &mut Vec<Step>, live: &mut RelevantVariables) {
     steps.reverse();
     steps.retain_mut(|step| {
         match step {
             // Each iteration can follow any other.
             Step::Repeat(repeat) => loop {
-                let before = live_variables.len();
-                mark_steps(&repeat.of, live_variables);
-                if live_variables.len() == before {
+                let before = live.len();
+                mark_steps(&repeat.of, live);
+                if live.len() == before {
                     break;
                 }
             },
-            Step::Forget(variables) => variables.retain(|variable| live_variables.contains(variable)),
+            Step::Forget(variables) => variables.retain(|variable| live.contains(variable)),
             _ => {}
         }
-        step.nested_steps_mut().into_iter().for_each(|part| retain_relevant(part, live_variables));
-        mark_step(step, step.nested_steps().iter().any(|part| !part.is_empty()), live_variables)
+        step.nested_steps_mut().into_iter().for_each(|part| retain_relevant(part, live));
+        mark_step(step, step.nested_steps().iter().any(|part| !part.is_empty()), live)
     });
     steps.reverse();
 }
 
 /// Removes from each `Step::Forget` the variables that are already unknown.
-fn remove_repeated_forgets(steps: &mut Vec<Step>, known_variables: &mut RelevantVariables) {
+fn remove_repeated_forgets(steps: &mut Vec<Step>, known: &mut RelevantVariables) {
     steps.retain_mut(|step| {
         if let Step::Forget(variables) = step {
-            variables.retain(|variable| known_variables.remove(variable));
+            variables.retain(|variable| known.remove(variable));
             return !variables.is_empty();
         }
-        add_defined(step, known_variables);
-        step.nested_steps_mut()
-            .into_iter()
-            .for_each(|part| remove_repeated_forgets(part, &mut known_variables.clone()));
+        add_defined(step, known);
+        step.nested_steps_mut().into_iter().for_each(|part| remove_repeated_forgets(part, &mut known.clone()));
         true
     });
 }
 
-/// Adds to `definitions` the variables that a plan step or its nested steps may define. The result is an over-approximation.
+/// Adds to `definitions` a superset of the variables that a plan step or its nested steps may define.
 fn add_defined(step: &Step, definitions: &mut RelevantVariables) {
     match step {
         Step::Set(target, _) => definitions.extend(base_variable(target)),

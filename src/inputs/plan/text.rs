@@ -52,13 +52,9 @@ fn write_missing_procedures(plan: &Plan, out: &mut String) {
     if count == 0 {
         return;
     }
-    let suffix = if count > MAX_LISTED_PROCEDURES {
-        format!(" and {} more", count - MAX_LISTED_PROCEDURES)
-    } else {
-        String::new()
-    };
-    let _ =
-        writeln!(out, "  procedures without source: {}{suffix}", names[..count.min(MAX_LISTED_PROCEDURES)].join(", "));
+    let listed = count.min(MAX_LISTED_PROCEDURES);
+    let suffix = if count > listed { format!(" and {} more", count - listed) } else { String::new() };
+    let _ = writeln!(out, "  procedures without source: {}{suffix}", names[..listed].join(", "));
 }
 
 /// Returns whether any step, including nested ones, satisfies a predicate.
@@ -115,12 +111,9 @@ fn has_lost_step(steps: &[Step]) -> bool {
 
 /// Returns the location of the first `Step::Lost`, after which the program's input is unknown.
 fn first_lost_site(steps: &[Step]) -> Option<PlanSite> {
-    steps.iter().find_map(|step| {
-        if let Step::Lost(site) = step {
-            Some(*site)
-        } else {
-            step.nested_steps().into_iter().find_map(first_lost_site)
-        }
+    steps.iter().find_map(|step| match step {
+        Step::Lost(site) => Some(*site),
+        _ => step.nested_steps().into_iter().find_map(first_lost_site),
     })
 }
 
@@ -129,12 +122,10 @@ fn are_exclusive(left: &DataExpression, right: &DataExpression) -> bool {
     let values = |condition: &DataExpression| -> Option<Vec<(DataExpression, Value)>> {
         let parts =
             if let DataExpression::Or(parts) = condition { parts.as_slice() } else { std::slice::from_ref(condition) };
-        let value = |part: &DataExpression| match part {
-            DataExpression::Binary(DataOperator::Equal, operand, value) => match value.as_ref() {
-                DataExpression::Constant(value) => Some((operand.as_ref().clone(), value.clone())),
-                _ => None,
-            },
-            _ => None,
+        let value = |part: &DataExpression| {
+            let DataExpression::Binary(DataOperator::Equal, operand, value) = part else { return None };
+            let DataExpression::Constant(value) = value.as_ref() else { return None };
+            Some((operand.as_ref().clone(), value.clone()))
         };
         parts.iter().map(value).collect()
     };
@@ -308,16 +299,12 @@ impl PlanWriter<'_> {
                 || has_later_input && branch.of.iter().any(may_jump)
         };
         // An irrelevant branch is omitted if the later branches are for other values.
-        let is_shown = |index: usize, branch: &Branch| {
-            let mut later_branches = branches[index + 1..].iter().filter(|later_branch| is_relevant(later_branch));
-            is_relevant(branch) || !later_branches.all(|later_branch| are_exclusive(&branch.when, &later_branch.when))
+        let is_shown = |&(index, branch): &(usize, &Branch)| {
+            let mut later_branches = branches[index + 1..].iter().filter(|later| is_relevant(later));
+            is_relevant(branch) || !later_branches.all(|later| are_exclusive(&branch.when, &later.when))
         };
-        let visible_branches: Vec<&Branch> = branches
-            .iter()
-            .enumerate()
-            .filter(|(index, branch)| is_shown(*index, branch))
-            .map(|entry| entry.1)
-            .collect();
+        let visible_branches: Vec<&Branch> =
+            branches.iter().enumerate().filter(is_shown).map(|entry| entry.1).collect();
         let (start, count) = (self.output.len(), visible_branches.len());
         for (index, branch) in visible_branches.into_iter().enumerate() {
             let word = if index == 0 { "if" } else { "else if" };
@@ -343,22 +330,17 @@ impl PlanWriter<'_> {
         };
         let mut head = format!("{form:<8} {}", site_text(self.plan, read.at));
         for (word, handler) in [("end", &read.end), ("error", &read.error)] {
-            match handler {
-                Some(Caught::Fails(failure)) => {
-                    let _ = write!(head, "  {word}: {}", self.failure_text(failure));
-                }
-                Some(Caught::Perhaps(steps)) => {
-                    let known_action = handler_text(steps, self.concerns_file(&read.then));
+            let action = match handler {
+                Some(Caught::Fails(failure)) => self.failure_text(failure),
+                Some(Caught::Perhaps(steps)) => match handler_text(steps, self.concerns_file(&read.then)) {
                     // It is unknown whether it continues or ends.
-                    let action =
-                        if matches!(known_action.as_str(), "goes on" | "end") { "caught" } else { &known_action };
-                    let _ = write!(head, "  {word}: {action}");
-                }
-                Some(Caught::Steps(steps)) => {
-                    let _ = write!(head, "  {word}: {}", handler_text(steps, self.concerns_file(&read.then)));
-                }
-                None => {}
-            }
+                    action if action == "goes on" || action == "end" => "caught".to_owned(),
+                    action => action,
+                },
+                Some(Caught::Steps(steps)) => handler_text(steps, self.concerns_file(&read.then)),
+                None => continue,
+            };
+            let _ = write!(head, "  {word}: {action}");
         }
         self.write_line(&head);
         self.depth += 1;
@@ -371,10 +353,9 @@ impl PlanWriter<'_> {
                 self.write_line(&format!("{:<24} {type_}", format!("{}{shape}", member.name)));
             }
         }
-        for requirement in &read.needs {
-            let (condition, failure) =
-                (self.expression_text(&requirement.condition), self.failure_text(&requirement.failure));
-            let word = if requirement.is_approximate { "approx." } else { "needs" };
+        for need in &read.needs {
+            let (condition, failure) = (self.expression_text(&need.condition), self.failure_text(&need.failure));
+            let word = if need.is_approximate { "approx." } else { "needs" };
             self.write_line(&format!("{word} {condition:<40}  {failure}"));
         }
         self.depth -= 1;
@@ -483,14 +464,6 @@ fn handler_text(steps: &[Step], skips: bool) -> String {
 
 /// Formats the bounds of an array.
 fn shape_text(bounds: &[[Option<i64>; 2]]) -> String {
-    let bounds: Vec<String> = bounds.iter().map(bound_text).collect();
-    if bounds.is_empty() { String::new() } else { format!("({})", bounds.join(", ")) }
-}
-
-fn bound_text(bounds: &[Option<i64>; 2]) -> String {
-    match bounds {
-        [Some(1), Some(upper)] => upper.to_string(),
-        [Some(lower), Some(upper)] => format!("{lower}:{upper}"),
-        _ => ":".to_owned(),
-    }
+    let bounds: Vec<_> = bounds.iter().map(|[lower, upper]| lower.zip(*upper)).collect();
+    crate::namelists::shape_text(&bounds)
 }

@@ -46,25 +46,25 @@ impl CauseFinder<'_> {
             .map_or_else(|| vec![vec![condition]], Rc::unwrap_or_clone)
     }
 
-    /// Returns the conjunctions of tests that put `value` into the state `alarm`. Returns `None` for an integer that is
+    /// Returns the conjunctions of tests that put `value` into `state`. Returns `None` for an integer that is
     /// not an error counter.
     fn causes_of_state(
         &mut self,
         builder: &mut ValueBuilder,
         value: SymbolicValue,
-        alarm: ErrorState,
+        state: ErrorState,
     ) -> Option<CauseList> {
-        if let Some(cached_causes) = self.cache.get(&(value, alarm)) {
+        if let Some(cached_causes) = self.cache.get(&(value, state)) {
             return cached_causes.clone();
         }
-        let whole_test = match alarm {
+        let whole_test = match state {
             ErrorState::Flag(true) => Some(value),
             ErrorState::Flag(false) => Some(builder.not(value)),
             ErrorState::Positive => None,
         };
         self.depth += 1;
         let causes =
-            if limits::exceeds!(self.depth, MAX_DEPTH) { None } else { self.compute_causes(builder, value, alarm) };
+            if limits::exceeds!(self.depth, MAX_DEPTH) { None } else { self.compute_causes(builder, value, state) };
         self.depth -= 1;
         let causes = causes
             .filter(|causes| !limits::exceeds!(causes.len(), MAX_CAUSES))
@@ -74,7 +74,7 @@ impl CauseFinder<'_> {
                 self.messages.entry(test).or_insert(message);
             }
         }
-        self.cache.insert((value, alarm), causes.clone());
+        self.cache.insert((value, state), causes.clone());
         causes
     }
 
@@ -82,14 +82,14 @@ impl CauseFinder<'_> {
         &mut self,
         builder: &mut ValueBuilder,
         value: SymbolicValue,
-        alarm: ErrorState,
+        state: ErrorState,
     ) -> Option<CauseList> {
         let constant = |is_true: bool| Some(Rc::new(if is_true { vec![Vec::new()] } else { Vec::new() }));
         // A namelist variable is not a flag, even if the program sometimes overrides it.
         let (operation, operands) = builder.graph.parts(value).filter(|_| !builder.is_input(value))?;
         let operands = operands.to_vec();
         let last = operands.last().and_then(|&last| builder.as_integer(last));
-        match (alarm, operation, operands.as_slice()) {
+        match (state, operation, operands.as_slice()) {
             (ErrorState::Flag(truth), ValueOperation::Constant(_), _) => {
                 constant((value == SymbolicValue::TRUE) == truth)
             }
@@ -101,13 +101,10 @@ impl CauseFinder<'_> {
                 self.causes_of_state(builder, operand, ErrorState::Flag(!truth))
             }
             (ErrorState::Flag(true), ValueOperation::Or, &[left, right])
-            | (ErrorState::Flag(false), ValueOperation::And, &[left, right]) => Some(Rc::new(
-                [
-                    self.causes_of_state(builder, left, alarm)?.to_vec(),
-                    self.causes_of_state(builder, right, alarm)?.to_vec(),
-                ]
-                .concat(),
-            )),
+            | (ErrorState::Flag(false), ValueOperation::And, &[left, right]) => {
+                let left = self.causes_of_state(builder, left, state)?;
+                Some(Rc::new([&left[..], &self.causes_of_state(builder, right, state)?[..]].concat()))
+            }
             (ErrorState::Flag(truth), ValueOperation::Binary(operator), &[counter, limit]) => {
                 let operator = if truth { operator } else { operator.opposite()? };
                 let is_positive = match builder.is_blank(limit) {
@@ -122,31 +119,29 @@ impl CauseFinder<'_> {
             (ErrorState::Positive, ValueOperation::Binary(DataOperator::Add), &[left, right]) => {
                 let (counter, step) = if last.is_some() { (left, right) } else { (right, left) };
                 builder.as_integer(step).filter(|&step| step > 0)?;
-                self.causes_of_state(builder, counter, alarm).and(constant(true))
+                self.causes_of_state(builder, counter, state).and(constant(true))
             }
             (
                 ErrorState::Positive,
                 ValueOperation::AtLeast | ValueOperation::Convert(DataType::Character(_)),
                 &[counter],
-            ) => self.causes_of_state(builder, counter, alarm),
+            ) => self.causes_of_state(builder, counter, state),
             (ErrorState::Positive, ValueOperation::Function(name), _) => {
                 match (builder.graph.function_name(name), &operands[..]) {
-                    ("len_trim", &[text]) => self.causes_of_state(builder, text, alarm),
+                    ("len_trim", &[text]) => self.causes_of_state(builder, text, state),
                     // After a left operand that is not trimmed, an assignment may cut off the right operand.
                     (CONCATENATE, &[left, length, _]) if builder.as_integer(length) > Some(0) => {
-                        self.causes_of_state(builder, left, alarm)
+                        self.causes_of_state(builder, left, state)
                     }
                     (CONCATENATE, &[_, _, right]) => {
-                        self.causes_of_state(builder, right, alarm).filter(|causes| causes.iter().any(Vec::is_empty))
+                        self.causes_of_state(builder, right, state).filter(|causes| causes.iter().any(Vec::is_empty))
                     }
                     _ => None,
                 }
             }
             (_, ValueOperation::Choice, &[condition, then_value, else_value]) => {
-                let sides = [
-                    self.causes_of_state(builder, then_value, alarm)?,
-                    self.causes_of_state(builder, else_value, alarm)?,
-                ];
+                let then_causes = self.causes_of_state(builder, then_value, state)?;
+                let sides = [then_causes, self.causes_of_state(builder, else_value, state)?];
                 let causes = causes_of_choice([condition, builder.not(condition)], sides);
                 // One counter may raise another.
                 let is_comparison = matches!(builder.graph.parts(condition), Some((ValueOperation::Binary(_), _)));

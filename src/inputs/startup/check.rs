@@ -59,8 +59,8 @@ pub(super) struct FileEvaluation<'a> {
 }
 
 impl<'a> FileEvaluation<'a> {
-    /// Prepares the evaluation. With `is_promoted`, it models a build in which default reals have double precision.
-    pub(super) fn new(program: &'a ProgramConditions, groups: &'a [SuppliedGroup], is_promoted: bool) -> Self {
+    /// With `promotes_reals`, the evaluation models a build in which default reals have double precision.
+    pub(super) fn new(program: &'a ProgramConditions, groups: &'a [SuppliedGroup], promotes_reals: bool) -> Self {
         let groups_named = |name: &str| groups.iter().filter(|group| group.name == name).collect::<Vec<_>>();
         let files: FxHashSet<u32> =
             program.reads.iter().filter(|read| !groups_named(&read.group).is_empty()).map(|read| read.file).collect();
@@ -69,16 +69,10 @@ impl<'a> FileEvaluation<'a> {
             [] if files.contains(&read.file) => GroupSource::Absent,
             _ => GroupSource::Unknown,
         });
-        let (layered, assumed, cache) = Default::default();
-        let mut evaluation = FileEvaluation {
-            program,
-            sources: sources.collect(),
-            layered_groups: layered,
-            assumptions: assumed,
-            hidden_value: None,
-            cache,
-            promotes_reals: is_promoted,
-        };
+        let (sources, hidden_value) = (sources.collect(), None);
+        let (layered_groups, assumptions, cache) = Default::default();
+        let mut evaluation =
+            FileEvaluation { program, sources, layered_groups, assumptions, hidden_value, cache, promotes_reals };
         let mut is_read = FxHashSet::default();
         for (index, read) in program.reads.iter().enumerate() {
             let is_in_file = matches!(evaluation.sources[index], GroupSource::Supplied(_));
@@ -286,11 +280,11 @@ impl<'a> FileEvaluation<'a> {
         if is_bound && self.evaluate_conjunction(&condition.likely_guards) != Some(true) {
             return None;
         }
-        let default = || condition.inputs.iter().copied().find(|&input| self.supplied_values(input).is_some());
-        let default = default().map(|input| (input, None));
+        let default = condition.inputs.iter().copied().find(|&input| self.supplied_values(input).is_some());
+        let default = default.map(|input| (input, None));
         let (input, value) = self.culprit(condition).map(|(input, value)| (input, Some(value))).or(default)?;
         let (program, (group, _)) = (self.program, self.supplied_values(input)?);
-        let reason = if condition.consequence == Consequence::NegativeExtent {
+        let doubt = if condition.consequence == Consequence::NegativeExtent {
             Some(InputReason::EmptyAllocation)
         } else if is_reached {
             self.layered_groups.contains(group.name.as_str()).then_some(InputReason::MayBeReplaced)
@@ -298,15 +292,8 @@ impl<'a> FileEvaluation<'a> {
             Some(InputReason::UncertainPath)
         };
         let variable = &program.inputs[input as usize];
-        let read = &program.reads[variable.read as usize].location;
-        Some(ViolatedCondition {
-            condition,
-            group,
-            value,
-            variable: &variable.name,
-            read_location: read,
-            doubt: reason,
-        })
+        let read_location = &program.reads[variable.read as usize].location;
+        Some(ViolatedCondition { condition, group, value, variable: &variable.name, read_location, doubt })
     }
 
     fn depends_on_unknown_group(&self, value: SymbolicValue) -> bool {

@@ -38,9 +38,9 @@ fn infer(files: &[LinkedFile]) -> StartupConditions {
     let readers: Vec<ProcedureNumber> =
         procedure_numbers.clone().filter(|&procedure| reads_group(&program, procedure)).collect();
     let mut leads_to_read = vec![false; procedure_numbers.len()];
-    transitive_closure(readers.clone(), &|procedure| callers[procedure].clone())
-        .into_iter()
-        .for_each(|procedure| leads_to_read[procedure] = true);
+    for procedure in transitive_closure(readers.clone(), &|procedure| callers[procedure].clone()) {
+        leads_to_read[procedure] = true;
+    }
     let outermost = procedure_numbers.filter(|&procedure| leads_to_read[procedure] && callers[procedure].is_empty());
     let (main_programs, other_roots): (Vec<_>, Vec<_>) =
         outermost.partition(|&procedure| program.code(procedure).is_main);

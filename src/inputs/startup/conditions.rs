@@ -23,13 +23,9 @@ impl StartupConditions {
                 let input = &program.inputs[input as usize];
                 input.name == variable && program.reads[input.read as usize].group == group
             };
-            for condition in program
-                .conditions
-                .iter()
-                .filter(|candidate| candidate.is_listed() && candidate.inputs.iter().any(is_match))
-            {
-                let is_implied =
-                    || program.conditions.iter().any(|other_condition| other_condition.supersedes(condition));
+            let listed = program.conditions.iter().filter(|condition| condition.is_listed());
+            for condition in listed.filter(|condition| condition.inputs.iter().any(is_match)) {
+                let is_implied = || program.conditions.iter().any(|other| other.supersedes(condition));
                 texts.extend(condition.text.clone().filter(|text| !texts.contains(text) && !is_implied()));
             }
         }
@@ -63,7 +59,7 @@ pub(super) struct ExecutedRead {
     pub location: String,
     /// The conditions under which the READ is executed.
     pub path_condition: Vec<SymbolicValue>,
-    /// If the READ is in a loop, the length of `path_condition` at the loop. The later conditions concern only one iteration.
+    /// If the READ is in a loop, the length of `path_condition` at the loop. Later conditions concern one iteration.
     pub loop_entry: Option<usize>,
 }
 

@@ -18,9 +18,8 @@ pub(super) fn derive_conditions(mut trace: ExecutionTrace<'_>) -> ProgramConditi
     // A failure that a later test on something else decides is not a condition on the input.
     failures.retain(|failure| {
         let later_tests = &failure.path[innermost_test(&trace.builder, failure) + 1..];
-        later_tests
-            .iter()
-            .all(|test| conjuncts(&trace.builder, &[test.condition]).iter().all(|conjunct| assumed.contains(conjunct)))
+        let mut parts = later_tests.iter().flat_map(|test| conjuncts(&trace.builder, &[test.condition]));
+        parts.all(|conjunct| assumed.contains(&conjunct))
     });
     let (mut conditions, mut seen) = (Vec::new(), FxHashSet::default());
     let (mut finder, mut printed) = (CauseFinder::default(), 0);
@@ -41,12 +40,8 @@ pub(super) fn derive_conditions(mut trace: ExecutionTrace<'_>) -> ProgramConditi
     }
     let ExecutionTrace { builder, mut reads, mut inputs, missing_handlers, .. } = trace;
     let condition_values = conditions.iter_mut().flat_map(|condition| {
-        condition
-            .tests
-            .iter_mut()
-            .chain(&mut condition.guards)
-            .chain(&mut condition.likely_guards)
-            .chain([&mut condition.doubt_condition, &mut condition.ended_condition])
+        let tests = [&mut condition.tests, &mut condition.guards, &mut condition.likely_guards].into_iter().flatten();
+        tests.chain([&mut condition.doubt_condition, &mut condition.ended_condition])
     });
     let paths = reads.iter_mut().flat_map(|read| &mut read.path_condition);
     let allocations = inputs.iter_mut().flat_map(|input| &mut input.allocation);
@@ -95,7 +90,7 @@ fn condition_for_cause(
     assumed: &FxHashSet<SymbolicValue>,
 ) -> Option<StartupCondition> {
     let innermost = innermost_test(builder, failure);
-    let (mut tests, mut guards, mut likely_tests) = (Vec::new(), Vec::new(), Vec::new());
+    let (mut tests, mut guards, mut likely_guards) = (Vec::new(), Vec::new(), Vec::new());
     for (index, PathLiteral { condition, role, depth, .. }) in failure.path.iter().enumerate() {
         for test in conjuncts(builder, if index == innermost { cause } else { std::slice::from_ref(condition) }) {
             let is_local_test = *depth == failure.path[innermost].depth && *role == LiteralRole::Test;
@@ -103,7 +98,7 @@ fn condition_for_cause(
                 index == innermost || (is_local_test || is_switch(builder, test)) && !assumed.contains(&test);
             match role {
                 _ if is_stated && builder.has_input(test) && builder.can_hold(test) => tests.push(test),
-                LiteralRole::Likely => likely_tests.push(test),
+                LiteralRole::Likely => likely_guards.push(test),
                 LiteralRole::Test if builder.can_hold(test) || assumed.contains(&test) => guards.push(test),
                 LiteralRole::Test => return None,
             }
@@ -112,10 +107,8 @@ fn condition_for_cause(
     // In the case `n == 2`, the earlier cases for `n` need not be stated.
     let selectors: Vec<SymbolicValue> = tests.iter().filter_map(|&test| compared_operand(builder, test)).collect();
     let is_earlier_case = |test: &SymbolicValue| {
-        builder
-            .negated_operand(*test)
-            .and_then(|case| compared_operand(builder, case))
-            .is_some_and(|selector| selectors.contains(&selector))
+        let selector = builder.negated_operand(*test).and_then(|case| compared_operand(builder, case));
+        selector.is_some_and(|selector| selectors.contains(&selector))
     };
     guards.extend(tests.iter().copied().filter(is_earlier_case));
     tests.retain(|test| !is_earlier_case(test));
@@ -127,7 +120,7 @@ fn condition_for_cause(
         consequence: failure.consequence,
         tests,
         guards,
-        likely_guards: likely_tests,
+        likely_guards,
         doubt_condition: failure.doubt_condition,
         ended_condition: failure.ended_condition,
         inputs: Vec::new(),

@@ -55,12 +55,8 @@ impl StartupConditions {
         let (mut findings, mut reported, mut best_verdicts) = (Vec::new(), FxHashSet::default(), Vec::new());
         for verdict in &verdicts {
             let rivals = |group: &str| -> Vec<&ProgramVerdict<'_>> {
-                verdicts
-                    .iter()
-                    .filter(|candidate| {
-                        candidate.groups.contains(group) && candidate.groups.len() >= verdict.groups.len()
-                    })
-                    .collect()
+                let readers = verdicts.iter().filter(|rival| rival.groups.contains(group));
+                readers.filter(|rival| rival.groups.len() >= verdict.groups.len()).collect()
             };
             let is_best_match =
                 |group: &str| rivals(group).iter().all(|rival| rival.groups.len() == verdict.groups.len());
@@ -72,7 +68,7 @@ impl StartupConditions {
                 verdict.violations.iter().partition(|violation| violation.doubt.is_none());
             for violation in [exact, approximate].concat() {
                 let has_same_violation = |rival: &&ProgramVerdict<'_>| {
-                    rival.violations.iter().any(|rival_violation| culprit(rival_violation) == culprit(violation))
+                    rival.violations.iter().any(|other| culprit(other) == culprit(violation))
                 };
                 let group = &violation.group.name;
                 if is_best_match(group)
@@ -83,13 +79,12 @@ impl StartupConditions {
                 }
             }
         }
-        let reported_violations = verdicts
-            .iter()
-            .flat_map(|verdict| &verdict.violations)
-            .filter(|violation| reported.contains(&culprit(violation)));
-        let locations =
-            reported_violations.map(|violation| (culprit(violation).0, violation.condition.location.clone())).collect();
-        ConditionFindings { findings, failing_positions: locations, coverage: coverage(&best_verdicts) }
+        let violations = verdicts.iter().flat_map(|verdict| &verdict.violations);
+        let failing_positions = violations
+            .filter(|violation| reported.contains(&culprit(violation)))
+            .map(|violation| (culprit(violation).0, violation.condition.location.clone()))
+            .collect();
+        ConditionFindings { findings, failing_positions, coverage: coverage(&best_verdicts) }
     }
 }
 
@@ -116,7 +111,7 @@ fn verdict<'a>(program: &'a ProgramConditions, groups: &'a [SuppliedGroup]) -> O
         return None;
     }
     let [mut evaluation, mut promoted] =
-        [false, true].map(|is_promoted| FileEvaluation::new(program, groups, is_promoted));
+        [false, true].map(|promotes_reals| FileEvaluation::new(program, groups, promotes_reals));
     let violations = program.conditions.iter().filter_map(|condition| evaluation.violation(condition));
     // Many programs are compiled with an option such as `-fdefault-real-8`, so rounding must not decide a violation.
     let violations = violations.filter(|violation| promoted.fails(violation.condition)).collect();
@@ -137,27 +132,19 @@ fn culprit<'a>(violation: &ViolatedCondition<'a>) -> (DataPosition, &'a str) {
 fn strongest_condition<'a>(violation: &ViolatedCondition<'a>, verdict: &ProgramVerdict<'a>) -> &'a StartupCondition {
     let ProgramVerdict { program, violations, .. } = verdict;
     let is_culprit = |&input: &u32| program.inputs[input as usize].name == violation.variable;
-    let colocated_conditions =
-        program.conditions.iter().filter(|condition| condition.location == violation.condition.location);
-    let similar_violations = violations
-        .iter()
-        .filter(|candidate| culprit(candidate) == culprit(violation) && candidate.doubt == violation.doubt);
-    let candidates = colocated_conditions
-        .filter(|condition| condition.inputs.iter().any(is_culprit))
-        .chain(similar_violations.map(|similar_violation| similar_violation.condition));
+    let colocated = program.conditions.iter().filter(|other| other.location == violation.condition.location);
+    let colocated = colocated.filter(|other| other.inputs.iter().any(is_culprit));
+    let similar =
+        violations.iter().filter(|other| culprit(other) == culprit(violation) && other.doubt == violation.doubt);
+    let candidates = colocated.chain(similar.map(|other| other.condition));
     candidates.fold(violation.condition, |best, candidate| if candidate.supersedes(best) { candidate } else { best })
 }
 
-/// Reports the failure that a violation causes, and quotes the condition `quoted_condition`.
-fn finding(
-    violation: &ViolatedCondition<'_>,
-    quoted_condition: &StartupCondition,
-    path: &Path,
-    text: &[u8],
-) -> Finding {
+/// Reports the failure that a violation causes, and quotes the condition `quoted`.
+fn finding(violation: &ViolatedCondition<'_>, quoted: &StartupCondition, path: &Path, text: &[u8]) -> Finding {
     let ViolatedCondition { condition, group, value, variable, read_location: read, doubt: reason } = *violation;
     let value_bytes = value.and_then(|value| text.get(value.range.clone()));
-    let violates = match &quoted_condition.text {
+    let violates = match &quoted.text {
         Some(text) => format!("violates the condition '{text}'"),
         None => "fails one of the program's tests".to_owned(),
     };
@@ -183,8 +170,8 @@ fn finding(
         Consequence::NegativeExtent => format!("'{message}' is allocated with a negative extent at {code_location}"),
     };
     finding.add_remark(format!("{failure}; the value is read at {read}"));
-    if quoted_condition.location != *code_location {
-        finding.add_remark(format!("The quoted condition is required at {}", quoted_condition.location));
+    if quoted.location != *code_location {
+        finding.add_remark(format!("The quoted condition is required at {}", quoted.location));
     }
     if let Some(reason) = reason {
         finding.lower_severity(reason);

@@ -40,12 +40,8 @@ impl ConditionWriter<'_> {
             _ => self.trace.names.get(&value)?,
         };
         let index = self.variables.iter().position(|variable| variable.name == name).unwrap_or_else(|| {
-            self.variables.push(DataVariable {
-                name: name.to_owned(),
-                data_type: None,
-                bounds: Vec::new(),
-                is_opaque: false,
-            });
+            let name = name.to_owned();
+            self.variables.push(DataVariable { name, data_type: None, bounds: Vec::new(), is_opaque: false });
             self.variables.len() - 1
         });
         Some(DataVariableId(index as u32))
@@ -109,14 +105,10 @@ impl ConditionWriter<'_> {
         let mut subscripts = Vec::new();
         loop {
             let (subscript, rest) = match operands {
-                [first, last, step, rest @ ..] if (ranges >> subscripts.len()) & 1 == 1 => (
-                    DataSubscript::Range(
-                        self.optional_expression(*first),
-                        self.optional_expression(*last),
-                        self.optional_expression(*step),
-                    ),
-                    rest,
-                ),
+                [first, last, step, rest @ ..] if (ranges >> subscripts.len()) & 1 == 1 => {
+                    let [first, last, step] = [first, last, step].map(|part| self.optional_expression(*part));
+                    (DataSubscript::Range(first, last, step), rest)
+                }
                 [index, rest @ ..] => (DataSubscript::Index(self.expression(*index)), rest),
                 [] => return subscripts,
             };

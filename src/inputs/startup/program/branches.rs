@@ -21,15 +21,11 @@ pub(super) fn undecided_branches(view: &FileView<'_>) -> Vec<BuildBranch> {
     if !view.tree().source.is_preprocessed || !options.build.databases.is_empty() {
         return Vec::new();
     }
-    let is_open = |word: &str| {
+    let is_undecided = |word: &str| {
         let is_macro = word.starts_with(|character: char| character.is_alphabetic() || character == '_')
             && !matches!(word, "if" | "ifdef" | "ifndef" | "elif" | "else" | "defined");
-        is_macro
-            && options
-                .defines
-                .iter()
-                .chain(&options.undefines)
-                .all(|definition| definition.split('=').next() != Some(word))
+        let mut definitions = options.defines.iter().chain(&options.undefines);
+        is_macro && definitions.all(|definition| definition.split('=').next() != Some(word))
     };
     let text = view.texts().root();
     let (mut branches, mut enclosing) = (Vec::new(), Vec::<(u32, String)>::new());
@@ -45,7 +41,7 @@ pub(super) fn undecided_branches(view: &FileView<'_>) -> Vec<BuildBranch> {
             if directive.starts_with("el") {
                 enclosing.push((number, format!("{directives} {directive}")));
             }
-            if directives.split(|character: char| !character.is_alphanumeric() && character != '_').any(is_open) {
+            if directives.split(|character: char| !character.is_alphanumeric() && character != '_').any(is_undecided) {
                 branches.push(BuildBranch { lines: first..number, directives });
             }
         }

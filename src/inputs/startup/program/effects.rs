@@ -71,20 +71,15 @@ impl<'p, 'f> EffectTable<'p, 'f> {
         for (_, argument) in call.arguments.iter().enumerate().filter(|(position, _)| is_changed(*position)) {
             let ActualArgument::Variable(owner, path) = argument else {
                 changed.extend(&call.partly_passed_variables);
-                changed.extend(if let ActualArgument::Value(reference) = argument {
-                    base_variable(reference)
-                } else {
-                    None
-                });
+                if let ActualArgument::Value(reference) = argument {
+                    changed.extend(base_variable(reference));
+                }
                 continue;
             };
             let is_part = |variable: &&DataVariableId| {
                 let declaration = &code.variables[variable.index()];
-                declaration.owner == *owner
-                    && declaration
-                        .path
-                        .strip_prefix(path)
-                        .is_some_and(|rest| rest.is_empty() || rest.starts_with(['%', '(']))
+                let rest = declaration.path.strip_prefix(path);
+                declaration.owner == *owner && rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(['%', '(']))
             };
             changed.extend(call.changed_variables.iter().filter(is_part));
         }
@@ -151,16 +146,13 @@ impl<'p, 'f> EffectTable<'p, 'f> {
         let (code, mut effects) = (self.program.code(procedure), DirectChanges::default());
         let mut is_changed = vec![false; code.variables.len()];
         for node in 0..code.nodes.len() {
-            self.changed_variables(procedure, node)
-                .into_iter()
-                .for_each(|variable| is_changed[variable.index()] = true);
+            self.changed_variables(procedure, node).into_iter().for_each(|id| is_changed[id.index()] = true);
             effects.summary.slots.extend(self.group_slots(procedure, node));
             effects.summary.is_doubtful |= self.is_doubtful(procedure, node);
         }
         // A change through a pointer is not seen as a change of the pointer.
-        for (variable, _) in
-            code.variables.iter().zip(is_changed).filter(|(variable, changed)| *changed || variable.variable.is_opaque)
-        {
+        let variables = code.variables.iter().zip(is_changed);
+        for (variable, _) in variables.filter(|(variable, changed)| *changed || variable.variable.is_opaque) {
             if let Owner::Dummy(position) = variable.owner {
                 effects.arguments.insert(position);
             } else if variable.is_shared {
@@ -196,9 +188,6 @@ impl<'p, 'f> EffectTable<'p, 'f> {
 /// Returns whether the name of a callee outside the project suggests a broadcast. A broadcast changes nothing in the
 /// MPI process that has read the values.
 fn is_broadcast(call: &Invocation) -> bool {
-    call.callee
-        .name()
-        .into_iter()
-        .chain([call.written_name.as_str()])
-        .any(|name| name.contains("bcast") || name.contains("broadcast"))
+    let mut names = call.callee.name().into_iter().chain([call.written_name.as_str()]);
+    names.any(|name| name.contains("bcast") || name.contains("broadcast"))
 }

@@ -74,10 +74,10 @@ impl FlowTable {
         };
         let alive =
             nodes_reaching(&predecessors, order.iter().copied().filter(is_end).collect(), &|node| !is_fatal_call[node]);
-        let is_doomed: Vec<bool> = (0..code.nodes.len()).map(|node| !alive.contains(&node)).collect();
-        let loops = find_loops(&code.nodes, &order, (&rank, &predecessors), &is_doomed);
-        let is_placeholder = is_doomed[code.entry] && program.is_placeholder(procedure);
-        let flow = Rc::new(ProcedureFlow { rank, always_fails: is_doomed, is_placeholder, loops });
+        let always_fails: Vec<bool> = (0..code.nodes.len()).map(|node| !alive.contains(&node)).collect();
+        let loops = find_loops(&code.nodes, &order, (&rank, &predecessors), &always_fails);
+        let is_placeholder = always_fails[code.entry] && program.is_placeholder(procedure);
+        let flow = Rc::new(ProcedureFlow { rank, always_fails, is_placeholder, loops });
         self.by_procedure.insert(procedure, Some(Rc::clone(&flow)));
         flow
     }
@@ -101,7 +101,7 @@ fn find_loops(
     graph: &[CodeNode],
     order: &[CodeNodeId],
     (rank, predecessors): (&[usize], &[Vec<CodeNodeId>]),
-    is_doomed: &[bool],
+    always_fails: &[bool],
 ) -> FxHashMap<CodeNodeId, LoopBody> {
     let mut loops: FxHashMap<CodeNodeId, LoopBody> = FxHashMap::default();
     // Inner loops come first.
@@ -118,7 +118,7 @@ fn find_loops(
         let nodes: Vec<CodeNodeId> = positions.into_iter().map(|position| order[position]).collect();
         let mut exits = Vec::new();
         for next in nodes.iter().flat_map(|&node| successors(&graph[node].kind)) {
-            if !members.contains(&next) && (!is_doomed[next] || is_doomed[head]) && !exits.contains(&next) {
+            if !members.contains(&next) && (!always_fails[next] || always_fails[head]) && !exits.contains(&next) {
                 exits.push(next);
             }
         }

@@ -67,16 +67,15 @@ impl<'f> LinkedProgram<'f> {
     /// Numbers the procedures of the given files and resolves the calls between them.
     pub(crate) fn new(files: &'f [LinkedFile]) -> Self {
         let by_path = files.iter().enumerate().map(|(index, file)| (file.code.path.as_str(), index)).collect();
-        let (first, procedures, callees) = Default::default();
-        let mut program = LinkedProgram { files, by_path, first_procedures: first, procedures, callees };
+        let (first_procedures, procedures, callees) = Default::default();
+        let mut program = LinkedProgram { files, by_path, first_procedures, procedures, callees };
         for (index, file) in files.iter().enumerate() {
             program.first_procedures.push(program.procedures.len());
             program.procedures.extend(file.code.procedures.iter().map(|procedure| (index, procedure)));
         }
         let mut versions_by_name: FxHashMap<&str, Vec<LinkedCallee>> = FxHashMap::default();
-        for (procedure, &(_, code)) in
-            program.procedures.iter().enumerate().filter(|(_, entry)| entry.1.module.is_some())
-        {
+        let module_procedures = program.procedures.iter().enumerate().filter(|(_, (_, code))| code.module.is_some());
+        for (procedure, &(_, code)) in module_procedures {
             versions_by_name.entry(&code.name).or_default().push(LinkedCallee { procedure, is_entry: false });
         }
         // A USE of a module that has several versions leaves its procedures undeclared. A call may invoke any version.
@@ -117,13 +116,10 @@ impl<'f> LinkedProgram<'f> {
     /// cannot. Such a procedure is often a stub that some builds replace.
     pub(crate) fn is_placeholder(&self, procedure: ProcedureNumber) -> bool {
         let can_fail = |code: &ProcedureCode| code.nodes.iter().any(|node| matches!(node.kind, NodeKind::Fail(_)));
-        let own_code = self.code(procedure);
-        let is_replacement = |candidate: &ProcedureCode| {
-            candidate.name == own_code.name && candidate.module == own_code.module && !can_fail(candidate)
-        };
-        own_code.module.is_some()
-            && can_fail(own_code)
-            && self.procedures.iter().any(|(_, candidate)| is_replacement(candidate))
+        let code = self.code(procedure);
+        let replaces =
+            |other: &ProcedureCode| other.name == code.name && other.module == code.module && !can_fail(other);
+        code.module.is_some() && can_fail(code) && self.procedures.iter().any(|(_, other)| replaces(other))
     }
 
     pub(crate) fn procedure_count(&self) -> usize {
@@ -198,12 +194,8 @@ impl<'f> LinkedProgram<'f> {
         let end = code.nodes.first().map_or(0, |node| node.site.line);
         let encloses_site =
             move |branch: &&BuildBranch| branch.lines.contains(&site.line) && !branch.lines.contains(&end);
-        self.files[file]
-            .branches
-            .iter()
-            .filter(move |_| site.file == 0)
-            .filter(encloses_site)
-            .map(|branch| branch.directives.as_str())
+        let branches = self.files[file].branches.iter().filter(move |_| site.file == 0);
+        branches.filter(encloses_site).map(|branch| branch.directives.as_str())
     }
 
     /// Formats a line of a procedure as `file:line`.

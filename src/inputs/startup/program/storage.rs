@@ -34,13 +34,13 @@ pub(crate) struct SlotTable<'f> {
 impl<'f> SlotTable<'f> {
     /// Creates the table for a program that consists of the given procedures.
     pub(crate) fn new(program: &LinkedProgram<'f>, procedures: &[ProcedureNumber]) -> Self {
-        let (mut layouts, mut irregular) = (FxHashMap::default(), FxHashSet::default());
+        let (mut layouts, mut irregular_blocks) = (FxHashMap::default(), FxHashSet::default());
         for (block, layout) in procedures.iter().flat_map(|&procedure| &program.code(procedure).common_blocks) {
             if *layouts.entry(block.as_str()).or_insert(layout) != layout {
-                irregular.insert(block.as_str());
+                irregular_blocks.insert(block.as_str());
             }
         }
-        SlotTable { irregular_blocks: irregular, ..SlotTable::default() }
+        SlotTable { irregular_blocks, ..SlotTable::default() }
     }
 
     /// Returns the program-wide key of a procedure's variable. Do not call this function for a dummy argument that is
@@ -60,14 +60,14 @@ impl<'f> SlotTable<'f> {
             matches!(&declaration.owner, Owner::Common(block) if self.irregular_blocks.contains(block.as_str()));
         let is_opaque = is_irregular || declaration.variable.is_opaque;
         if let Some(&slot) = self.by_key.get(&key) {
-            let existing_slot = &mut self.slots[slot / 2];
-            let types = existing_slot.declaration.variable.data_type.zip(declaration.variable.data_type);
+            let existing = &mut self.slots[slot / 2];
+            let types = existing.declaration.variable.data_type.zip(declaration.variable.data_type);
             let is_scalar = |variable: &CodeVariable| variable.variable.bounds.is_empty();
             let is_compatible = types.is_none_or(|(existing_type, new_type)| {
                 existing_type.is_same_ignoring_kind(new_type)
-                    && is_scalar(existing_slot.declaration) == is_scalar(declaration)
+                    && is_scalar(existing.declaration) == is_scalar(declaration)
             });
-            existing_slot.is_opaque |= is_opaque || !is_compatible;
+            existing.is_opaque |= is_opaque || !is_compatible;
             return slot;
         }
         let slot = 2 * self.slots.len();

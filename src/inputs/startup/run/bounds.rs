@@ -70,12 +70,8 @@ impl SymbolicExecutor<'_, '_> {
         for (operator, subscript, bound) in tests {
             let is_outside = self.builder().binary(operator, subscript, bound);
             let builder = &self.trace.builder;
-            let is_setting = |value| !builder.has_input(value) || builder.is_near_input(value);
-            if subscript == bound
-                || !builder.has_input(is_outside)
-                || !is_setting(subscript)
-                || !builder.can_hold(is_outside)
-            {
+            let is_setting = !builder.has_input(subscript) || builder.is_near_input(subscript);
+            if subscript == bound || !builder.has_input(is_outside) || !is_setting || !builder.can_hold(is_outside) {
                 continue;
             }
             let occurrences = self.subscript_tests.entry(is_outside).or_default();
@@ -103,12 +99,8 @@ impl SymbolicExecutor<'_, '_> {
             if is_input && builder.as_integer(pair[0]) == Some(1) {
                 let zero = builder.integer(0);
                 let condition = builder.binary(DataOperator::Less, pair[1], zero);
-                self.record_failure(
-                    state,
-                    condition,
-                    (site, &self.declaration(array).variable.name),
-                    Consequence::NegativeExtent,
-                );
+                let name = &self.declaration(array).variable.name;
+                self.record_failure(state, condition, (site, name), Consequence::NegativeExtent);
             }
         }
         let slot = self.slot(array);

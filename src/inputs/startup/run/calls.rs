@@ -54,10 +54,8 @@ impl<'f> SymbolicExecutor<'_, 'f> {
                 self.check_references(&state, section, site);
             }
         }
-        let only_callee = self
-            .program
-            .only_callee(caller, node)
-            .filter(|&callee| !self.flows.flow(self.program, callee).is_placeholder);
+        let only_callee = self.program.only_callee(caller, node);
+        let only_callee = only_callee.filter(|&callee| !self.flows.flow(self.program, callee).is_placeholder);
         let Some(callee) = only_callee.filter(|&callee| self.is_affordable(callee)) else {
             if only_callee.is_some_and(|callee| self.flows.always_fails(self.program, callee)) {
                 self.record_failure(&state, SymbolicValue::TRUE, (site, &call.message), Consequence::Stop);
@@ -116,9 +114,8 @@ impl<'f> SymbolicExecutor<'_, 'f> {
     fn alias(&mut self, argument: &ActualArgument) -> Option<String> {
         let ActualArgument::Variable(owner, path) = argument else { return None };
         // The slot must be created from the caller's declaration, which has the initial value and the true bounds.
-        if let Some(index) =
-            self.frame().code.variables.iter().position(|variable| variable.path == *path && variable.owner == *owner)
-        {
+        let variables = &self.frame().code.variables;
+        if let Some(index) = variables.iter().position(|variable| variable.path == *path && variable.owner == *owner) {
             self.slot(DataVariableId(index as u32));
         }
         Some(self.key(owner, path))
@@ -131,9 +128,7 @@ impl<'f> SymbolicExecutor<'_, 'f> {
             Presence::SameAsDummy(position) => self.frame().presence.get(*position).copied().flatten(),
             // Without the callee's interface, keyword arguments have no positions.
             Presence::Unknown if position >= call.arguments.len() && !call.keywords.is_empty() => {
-                let mut variables = self.program.code(callee).variables.iter();
-                let dummy =
-                    variables.find(|variable| variable.owner == Owner::Dummy(position) && variable.path.is_empty())?;
+                let dummy = self.program.code(callee).variables.iter().find(|dummy| dummy.is_whole_dummy(position))?;
                 (!call.keywords.contains(&dummy.variable.name)).then_some(false)
             }
             Presence::Unknown => None,
@@ -153,9 +148,7 @@ impl<'f> SymbolicExecutor<'_, 'f> {
     /// slot, unless the argument is an array or unused.
     fn copy_in(&mut self, state: &mut PathState, argument: &CopiedArgument<'_>) -> Option<SlotNumber> {
         let variables = &self.frame().code.variables;
-        let index = variables
-            .iter()
-            .position(|variable| variable.owner == Owner::Dummy(argument.position) && variable.path.is_empty())?;
+        let index = variables.iter().position(|variable| variable.is_whole_dummy(argument.position))?;
         let slot = self.slot(DataVariableId(index as u32));
         let is_array = matches!(argument.expression, DataExpression::Section(..) | DataExpression::Array(_));
         match variables[index].variable.bounds.as_slice() {
@@ -213,12 +206,8 @@ impl<'f> SymbolicExecutor<'_, 'f> {
             }
         }
         if is_inexact {
-            unknown.extend(
-                self.effects
-                    .changed_variables(caller, node)
-                    .into_iter()
-                    .filter(|variable| call.partly_passed_variables.contains(variable)),
-            );
+            let changed = self.effects.changed_variables(caller, node);
+            unknown.extend(changed.into_iter().filter(|variable| call.partly_passed_variables.contains(variable)));
         }
         self.forget_variables(state, &unknown, false);
         if let Some(variable) = call.result {

@@ -78,8 +78,8 @@ impl<'f> SymbolicExecutor<'_, 'f> {
         paths: &mut LivePaths,
     ) {
         for (next, state) in next {
-            let is_doomed = &self.frame().flow.always_fails;
-            if next != RETURNED && is_doomed[next] && !is_doomed[node] {
+            let always_fails = &self.frame().flow.always_fails;
+            if next != RETURNED && always_fails[next] && !always_fails[node] {
                 let outer = std::mem::replace(&mut self.is_failing, true);
                 self.run_from(next, state);
                 self.is_failing = outer;

@@ -132,12 +132,8 @@ impl SymbolicExecutor<'_, '_> {
                 (ValueOperation::Select(ranges), operands)
             }
             DataExpression::Substring(text, from, to) => {
-                let operands = vec![
-                    self.evaluate(state, text),
-                    self.evaluate(state, from),
-                    self.evaluate_optional(state, to.as_deref()),
-                ];
-                (ValueOperation::Substring, operands)
+                let (text, from) = (self.evaluate(state, text), self.evaluate(state, from));
+                (ValueOperation::Substring, vec![text, from, self.evaluate_optional(state, to.as_deref())])
             }
             DataExpression::Not(operand) => {
                 let operand = self.evaluate(state, operand);
@@ -170,14 +166,12 @@ impl SymbolicExecutor<'_, '_> {
             // Strings are stored without trailing blanks.
             ("trim", [text]) => self.evaluate(state, text),
             ("present", [DataExpression::Variable(dummy)]) => {
-                let is_present = match self.declaration(*dummy).owner {
-                    Owner::Dummy(position) => self.frame().presence.get(position).copied().flatten(),
-                    _ => None,
-                };
-                match is_present {
-                    Some(is_present) => self.builder().scalar(Value::Logical(is_present)),
-                    None => self.builder().unknown(),
+                if let Owner::Dummy(position) = self.declaration(*dummy).owner
+                    && let Some(&Some(is_present)) = self.frame().presence.get(position)
+                {
+                    return self.builder().scalar(Value::Logical(is_present));
                 }
+                self.builder().unknown()
             }
             _ => {
                 let arguments = self.evaluate_all(state, arguments);

@@ -217,18 +217,9 @@ impl<'p, 'f> SymbolicExecutor<'p, 'f> {
                 let [mut then_state, mut else_state] = [state.clone(), state];
                 let opposite = self.trace.builder.not(condition);
                 self.branch_count += 1;
-                then_state.path.push(PathLiteral::new(
-                    condition,
-                    roles[0],
-                    self.frames.len(),
-                    (self.branch_count, true),
-                ));
-                else_state.path.push(PathLiteral::new(
-                    opposite,
-                    roles[1],
-                    self.frames.len(),
-                    (self.branch_count, false),
-                ));
+                let (depth, branch) = (self.frames.len(), self.branch_count);
+                then_state.path.push(PathLiteral::new(condition, roles[0], depth, (branch, true)));
+                else_state.path.push(PathLiteral::new(opposite, roles[1], depth, (branch, false)));
                 [Some(then_state), Some(else_state)]
             }
         }
@@ -262,7 +253,7 @@ impl<'p, 'f> SymbolicExecutor<'p, 'f> {
         self.trace.builder.or(other, path_condition)
     }
 
-    /// Records a failure at a line of the current procedure. The failure occurs if the path is taken and `condition` holds.
+    /// Records a failure at a line of the current procedure. It occurs if the path is taken and `condition` holds.
     pub(super) fn record_failure(
         &mut self,
         state: &PathState,
@@ -281,15 +272,14 @@ impl<'p, 'f> SymbolicExecutor<'p, 'f> {
         let location = self.program.location_text(procedure, helpers.first().map_or(site, |helper| helper.call.0));
         let call_message = helpers.iter().map(|helper| helper.call.1).find(|text| !text.is_empty());
         let message = call_message.unwrap_or(message).to_owned();
-        let (uncertainty, ended, messages) = (self.doubt_condition, self.ended_condition, self.trace.messages.len());
         self.trace.failures.push(ReachedFailure {
             path,
             location,
             message,
             consequence,
-            doubt_condition: uncertainty,
-            ended_condition: ended,
-            preceding_messages: messages,
+            doubt_condition: self.doubt_condition,
+            ended_condition: self.ended_condition,
+            preceding_messages: self.trace.messages.len(),
         });
     }
 }

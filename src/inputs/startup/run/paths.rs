@@ -100,18 +100,17 @@ impl PathState {
         let shared = self.shared_test_count(other);
         let (own_tests, other_tests) = (self.path.split_off(shared), other.path.split_off(shared));
         let mut conjunction = |tests: &[PathLiteral]| builder.conjunction(tests.iter().map(|test| test.condition));
+        let are_complementary = |left: &PathLiteral, right: &PathLiteral| {
+            left.sides.len() == 1 && right.sides.len() == 1 && left.is_opposed_by(right)
+        };
         let (selector, disjunction) = match (own_tests.as_slice(), other_tests.as_slice()) {
-            ([first, own_rest @ ..], [second, other_rest @ ..]) if matches!((&*first.sides, &*second.sides), ([own_side], [other_side]) if own_side ^ 1 == *other_side) =>
-            {
+            ([first, own_rest @ ..], [second, other_rest @ ..]) if are_complementary(first, second) => {
                 let (own_condition, other_condition) = (conjunction(own_rest), conjunction(other_rest));
                 (first.condition, builder.choice(first.condition, own_condition, other_condition))
             }
             _ => {
-                let (own_condition, other_condition) = (conjunction(&own_tests), conjunction(&other_tests));
-                (
-                    if own_condition == SymbolicValue::TRUE { builder.not(other_condition) } else { own_condition },
-                    builder.or(own_condition, other_condition),
-                )
+                let (own, other) = (conjunction(&own_tests), conjunction(&other_tests));
+                (if own == SymbolicValue::TRUE { builder.not(other) } else { own }, builder.or(own, other))
             }
         };
         if disjunction != SymbolicValue::TRUE {
@@ -142,10 +141,9 @@ impl LivePaths {
         loop {
             let waiting: SmallVec<[usize; 4]> = (0..self.0.len()).filter(|&index| self.0[index].0 == node).collect();
             waiting.iter().for_each(|&index| self.drop_unopposed_tests(index));
-            let pairs = waiting
-                .iter()
-                .enumerate()
-                .flat_map(|(position, &first)| waiting[position + 1..].iter().map(move |&second| (first, second)));
+            let pairs =
+                (0..waiting.len()).flat_map(|first| (first + 1..waiting.len()).map(move |second| (first, second)));
+            let pairs = pairs.map(|(first, second)| (waiting[first], waiting[second]));
             let Some((first, second)) =
                 pairs.max_by_key(|&(left, right)| self.0[left].1.shared_test_count(&self.0[right].1))
             else {
@@ -160,10 +158,8 @@ impl LivePaths {
     /// opposite branch.
     fn drop_unopposed_tests(&mut self, index: usize) {
         while let Some(last) = self.0[index].1.path.last() {
-            let mut other_paths = self.0.iter().enumerate().filter(|(other_index, _)| *other_index != index);
-            if other_paths
-                .any(|(_, (_, other_state))| other_state.path.iter().rev().any(|test| last.is_opposed_by(test)))
-            {
+            let mut others = self.0.iter().enumerate().filter(|(other, _)| *other != index);
+            if others.any(|(_, (_, state))| state.path.iter().rev().any(|test| last.is_opposed_by(test))) {
                 return;
             }
             self.0[index].1.path.pop();

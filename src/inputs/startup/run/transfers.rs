@@ -103,14 +103,8 @@ impl<'f> SymbolicExecutor<'_, 'f> {
             self.file_number(name)
         });
         let location = self.program.location_text(procedure, self.frame().code.nodes[node].site);
-        let path = self.path_conditions(state);
-        self.trace.reads.push(ExecutedRead {
-            group: group.to_owned(),
-            file,
-            location,
-            path_condition: path,
-            loop_entry: self.loop_entry,
-        });
+        let (path_condition, loop_entry) = (self.path_conditions(state), self.loop_entry);
+        self.trace.reads.push(ExecutedRead { group: group.to_owned(), file, location, path_condition, loop_entry });
         for (name, member) in members {
             let slot = self.effects.slots.slot(self.key(&member.owner, &member.path), member);
             let (previous, input) = (self.load(state, slot), self.trace.inputs.len() as u32);

@@ -33,14 +33,8 @@ pub(crate) struct ValueBuilder {
 
 impl Default for ValueBuilder {
     fn default() -> Self {
-        let (by_node, by_constant) = Default::default();
-        let mut builder = ValueBuilder {
-            graph: ValueGraph::default(),
-            influences: Vec::new(),
-            by_node,
-            by_constant,
-            unknown_count: 0,
-        };
+        let (graph, influences, by_node, by_constant) = Default::default();
+        let mut builder = ValueBuilder { graph, influences, by_node, by_constant, unknown_count: 0 };
         // These become `FALSE`, `TRUE` and `OMITTED`.
         builder.scalar(Value::Logical(false));
         builder.scalar(Value::Logical(true));
@@ -71,11 +65,7 @@ impl ValueBuilder {
         }
         let operation = ValueOperation::Constant(self.graph.constants.len() as u32);
         self.graph.constants.push(data);
-        let value = self.add(
-            operation,
-            Vec::new(),
-            Influence { has_input: false, is_input: false, can_evaluate_to: [true; 2] },
-        );
+        let value = self.add(operation, Vec::new(), Influence { can_evaluate_to: [true; 2], ..Influence::default() });
         self.by_constant.insert(key, value);
         value
     }
@@ -227,20 +217,13 @@ impl ValueBuilder {
         let influence_of =
             |index: usize| operands.get(index).map_or(Influence::default(), |&operand| self.influence(operand));
         let can_be_known = |index: usize| influence_of(index).can_evaluate_to.contains(&true);
-        let can_be = match operation {
+        let can_be = |index: usize, truth: bool| influence_of(index).can_evaluate_to[usize::from(truth)];
+        let can_evaluate_to = match operation {
             ValueOperation::Input(_) | ValueOperation::GroupFound(_) => [true; 2],
-            ValueOperation::Not => [influence_of(0).can_evaluate_to[1], influence_of(0).can_evaluate_to[0]],
-            ValueOperation::And => [
-                influence_of(0).can_evaluate_to[0] || influence_of(1).can_evaluate_to[0],
-                influence_of(0).can_evaluate_to[1] && influence_of(1).can_evaluate_to[1],
-            ],
-            ValueOperation::Or => [
-                influence_of(0).can_evaluate_to[0] && influence_of(1).can_evaluate_to[0],
-                influence_of(0).can_evaluate_to[1] || influence_of(1).can_evaluate_to[1],
-            ],
-            ValueOperation::Choice => {
-                [0, 1].map(|truth| influence_of(1).can_evaluate_to[truth] || influence_of(2).can_evaluate_to[truth])
-            }
+            ValueOperation::Not => [can_be(0, true), can_be(0, false)],
+            ValueOperation::And => [can_be(0, false) || can_be(1, false), can_be(0, true) && can_be(1, true)],
+            ValueOperation::Or => [can_be(0, false) && can_be(1, false), can_be(0, true) || can_be(1, true)],
+            ValueOperation::Choice => [false, true].map(|truth| can_be(1, truth) || can_be(2, truth)),
             ValueOperation::Array => [(0..operands.len()).any(can_be_known); 2],
             ValueOperation::Store(_) => {
                 [(can_be_known(0) || can_be_known(1)) && (2..operands.len()).all(can_be_known); 2]
@@ -252,7 +235,7 @@ impl ValueBuilder {
             ValueOperation::Binary(operator) => operator.opposite().is_some(),
             _ => matches!(operation, ValueOperation::Not | ValueOperation::And | ValueOperation::Or),
         };
-        if can_be == [false; 2] && !is_test {
+        if can_evaluate_to == [false; 2] && !is_test {
             return self.unknown();
         }
         let has_input = matches!(operation, ValueOperation::Input(_))
@@ -263,7 +246,7 @@ impl ValueBuilder {
             ValueOperation::Select(_) | ValueOperation::Convert(_) => influence_of(0).is_input,
             _ => false,
         };
-        self.add(operation, operands, Influence { has_input, is_input, can_evaluate_to: can_be })
+        self.add(operation, operands, Influence { has_input, is_input, can_evaluate_to })
     }
 
     /// Returns the result of an operation whose operands are constants. For `ValueOperation::Store`, the array operand

@@ -13,9 +13,9 @@ pub(crate) const MAX_ELEMENTS: usize = 1024;
 
 const UNKNOWN: Data = Data::Scalar(None);
 
-/// Applies an operation. The result is unknown for `Input` and `Found`, which depend on a namelist file.
-pub(crate) fn apply(graph: &ValueGraph, applied: ValueOperation, operands: &[&Data]) -> Data {
-    match (applied, operands) {
+/// Applies an operation. The result is unknown for `Input` and `GroupFound`, which depend on a namelist file.
+pub(crate) fn apply(graph: &ValueGraph, operation: ValueOperation, operands: &[&Data]) -> Data {
+    match (operation, operands) {
         (ValueOperation::Constant(index), _) => graph.constants[index as usize].clone(),
         (ValueOperation::Choice, &[condition, then_value, else_value]) => match truth(condition) {
             Some(true) => then_value.clone(),
@@ -48,9 +48,7 @@ pub(crate) fn apply(graph: &ValueGraph, applied: ValueOperation, operands: &[&Da
             select(array, bounds, ranges, subscripts).unwrap_or(UNKNOWN)
         }
         (ValueOperation::Store(ranges), [value, array, bounds, subscripts @ ..]) => {
-            positions(bounds, ranges, subscripts)
-                .and_then(|element_positions| store(array, &element_positions, value))
-                .unwrap_or(UNKNOWN)
+            positions(bounds, ranges, subscripts).and_then(|targets| store(array, &targets, value)).unwrap_or(UNKNOWN)
         }
         _ => UNKNOWN,
     }
