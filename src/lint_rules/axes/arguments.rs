@@ -100,12 +100,8 @@ pub(super) fn is_passed_with_size(file: &AxisFile<'_>, declared: &IndexUse<'_>) 
             let Some(dummy) = dummy_for(dummies, argument.position, argument.keyword.as_deref()) else { continue };
             match &argument.value {
                 PassedValue::Array(array, passed_dimensions) if *array == declared.tuple.array => {
-                    bounds.extend(
-                        passed_dimensions
-                            .iter()
-                            .zip(&dummy.variables)
-                            .find(|(dimension, _)| **dimension == declared.dimension),
-                    );
+                    let mut dimensions = passed_dimensions.iter().zip(&dummy.variables);
+                    bounds.extend(dimensions.find(|(dimension, _)| **dimension == declared.dimension));
                 }
                 PassedValue::Integer(size) if size.set == declared.index().set => sizes.extend(&dummy.variables),
                 PassedValue::Array(..) | PassedValue::Integer(_) | PassedValue::Element(_) => {}
@@ -121,9 +117,8 @@ fn bindings<'c>(file: &'c AxisFile<'_>, call: &'c CallWithAxes) -> Vec<AxisBindi
     for argument in &call.arguments {
         let Some(dummy) = dummy_for(dummies, argument.position, argument.keyword.as_deref()) else { continue };
         let rank = if dummy.is_array { dummy.variables.len() } else { 0 };
-        let witnesses_of = |array: usize, dimension: usize| {
-            file.dimension(array, dimension).map_or(&[][..], |dimension_axis| &dimension_axis.witnesses[..])
-        };
+        let witnesses_of =
+            |array, dimension| file.dimension(array, dimension).map_or(&[][..], |axis| &axis.witnesses[..]);
         let actuals: Vec<&[usize]> = match &argument.value {
             PassedValue::Integer(index) if rank == 0 && index.origin != IndexOrigin::Sum => vec![&file.sets[index.set]],
             PassedValue::Array(array, passed_dimensions) if passed_dimensions.len() == rank => {
@@ -222,22 +217,17 @@ fn finding(
     let text = |binding: &AxisBinding<'_>| file.text(call.statement, binding.argument.span);
     let (actual, dummy, callee) = (text(binding), &binding.dummy.name, spelling(&call.callee));
     let partner = mirror.map(|mirror| mirror.binding);
-    let swapped =
-        partner.filter(|other_binding| binding.dimension.is_none() && other_binding.dimension.is_none()).map(text);
+    let swapped = partner.filter(|other| binding.dimension.is_none() && other.dimension.is_none()).map(text);
     let message = match (binding.dimension, &swapped) {
-        (Some(_), _)
-            if partner.is_some_and(|other_binding| other_binding.argument.position == binding.argument.position) =>
-        {
+        (Some(_), _) if partner.is_some_and(|other| other.argument.position == binding.argument.position) => {
             format!("The dimensions of '{actual}' are in a different order from those of '{dummy}' in '{callee}'")
         }
         (None, Some(other_actual)) => {
             format!("Arguments '{actual}' and '{other_actual}' of '{callee}' seem swapped, judging by their axes")
         }
         (Some(dimension), _) => {
-            format!(
-                "Dimension {} of '{actual}' is on a different axis from that of '{dummy}' in '{callee}'",
-                dimension + 1
-            )
+            let number = dimension + 1;
+            format!("Dimension {number} of '{actual}' is on a different axis from that of '{dummy}' in '{callee}'")
         }
         (None, None) => format!("Argument '{actual}' is on a different axis from '{dummy}' in '{callee}'"),
     };
@@ -245,10 +235,8 @@ fn finding(
     for subject in [&actual, swapped.as_deref().unwrap_or(dummy), callee] {
         finding.add_subject(subject);
     }
-    for argument_conflicts in
-        conflicts.chunk_by(|left, right| left.binding.argument.position == right.binding.argument.position)
-    {
-        let BindingConflict { binding, expected, .. } = &argument_conflicts[0];
+    for group in conflicts.chunk_by(|left, right| left.binding.argument.position == right.binding.argument.position) {
+        let BindingConflict { binding, expected, .. } = &group[0];
         let subject = binding.dimension.map_or(String::new(), |dimension| format!("dimension {} ", dimension + 1));
         let (actual_axis, expected) = (file.axis_phrase(binding.actual_variables), file.axis_phrase(expected));
         finding.blame(file.location(binding.argument.span), format!("{subject}on {actual_axis}, not on {expected}"));
@@ -257,10 +245,8 @@ fn finding(
         finding.cite(file.location(witness.argument.span), format!("passed as '{}'", witness.dummy.name));
     }
     if first.agreeing_arguments > 1 {
-        finding.add_remark(format!(
-            "The call supplies the expected axis in {}",
-            counted(first.agreeing_arguments, "other place")
-        ));
+        let places = counted(first.agreeing_arguments, "other place");
+        finding.add_remark(format!("The call supplies the expected axis in {places}"));
     }
     file.explain_contrast(&mut finding, binding.actual_variables, first.expected);
     Some(finding)

@@ -49,8 +49,8 @@ pub(super) struct NodeGroups {
 }
 
 impl NodeGroups {
-    /// Partitions the nodes. `stated_axes` has an entry for each node. Nodes with the same stated axis always share a group,
-    /// and nodes with different stated axes never do.
+    /// Partitions the nodes. `stated_axes` has an entry for each node. Nodes with the same stated axis always share a
+    /// group, and nodes with different stated axes never do.
     pub(super) fn new(edges: &[BalancedEdge], stated_axes: Vec<Option<usize>>) -> Self {
         let count = stated_axes.len();
         let (parents, neighbours) = ((0..count).collect(), vec![FxHashMap::default(); count]);

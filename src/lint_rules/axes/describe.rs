@@ -47,11 +47,8 @@ pub fn dump(view: &FileView<'_>, model: &ProgramAxes) -> String {
     let mut axes: Vec<usize> = (0..file.variables.len()).filter_map(|index| file.axis_of_variable(index)).collect();
     axes.sort_unstable();
     axes.dedup();
-    axes = axes
-        .iter()
-        .copied()
-        .filter(|&axis| axes.iter().any(|&other_axis| model.contrast_of_axes(axis, other_axis).is_some()))
-        .collect();
+    let has_contrast = |&axis: &usize| axes.iter().any(|&other| model.contrast_of_axes(axis, other).is_some());
+    let axes: Vec<usize> = axes.iter().copied().filter(has_contrast).collect();
     let name = |axis: usize| Some(format!("{} ({})", axes.binary_search(&axis).ok()? + 1, model.axes[axis].name));
     let mut text = String::new();
     for &axis in &axes {

@@ -49,27 +49,24 @@ pub(super) fn dimension_axes(
     axis_of: &dyn Fn(&[usize]) -> Option<usize>,
 ) -> Vec<Option<DimensionAxis>> {
     // `allocate (a(1,1))` next to another allocation serves runs that do not need the array.
-    let bounds =
-        |dimension: usize| dimensions[dimension].bounds.iter().filter(|declaration| !declaration.variables.is_empty());
+    let bounds = |dimension: usize| dimensions[dimension].bounds.iter().filter(|usage| !usage.variables.is_empty());
     let declared_axis = |dimension: usize| {
         let axis = axis_of(&bounds(dimension).next()?.variables)?;
-        bounds(dimension).all(|declaration| axis_of(&declaration.variables) == Some(axis)).then_some(axis)
+        bounds(dimension).all(|usage| axis_of(&usage.variables) == Some(axis)).then_some(axis)
     };
     let axes: Vec<Option<usize>> = (0..dimensions.len()).map(declared_axis).collect();
     let decide = |(dimension, &axis): (usize, &Option<usize>)| {
-        let is_mixed = |declaration: &DimensionUse| {
-            axis_of(&declaration.variables).is_none()
-                && declaration.variables.iter().any(|&variable| axis_of(&[variable]).is_some())
+        let is_mixed = |usage: &DimensionUse| {
+            axis_of(&usage.variables).is_none()
+                && usage.variables.iter().any(|&variable| axis_of(&[variable]).is_some())
         };
         let is_suspect = match axis {
-            Some(_) => axes.iter().filter(|&&other_axis| other_axis == axis).count() > 1,
+            Some(_) => axes.iter().filter(|&&other| other == axis).count() > 1,
             None => bounds(dimension).any(is_mixed),
         };
         // Allocations with unrelated bounds show that the array has several layouts.
-        let mut allocated = bounds(dimension)
-            .filter(|declaration| !is_mixed(declaration))
-            .map(|declaration| axis_of(&declaration.variables));
-        if allocated.next().is_some_and(|first| allocated.any(|other_axis| other_axis != first)) {
+        let mut allocated = bounds(dimension).filter(|usage| !is_mixed(usage)).map(|usage| axis_of(&usage.variables));
+        if allocated.next().is_some_and(|first| allocated.any(|other| other != first)) {
             return None;
         }
         dimension_axis(&dimensions[dimension], axis.zip(bounds(dimension).next()), is_suspect, axis_of)
@@ -87,8 +84,7 @@ fn dimension_axis(
 ) -> Option<DimensionAxis> {
     let uses: Vec<(usize, &DimensionUse)> =
         evidence.subscripts.iter().filter_map(|usage| Some((axis_of(&usage.variables)?, usage))).collect();
-    let votes =
-        |axis: usize| uses.iter().filter(|(use_axis, _)| *use_axis == axis).map(|(_, usage)| usage.count).sum::<u32>();
+    let votes = |axis: usize| uses.iter().filter(|vote| vote.0 == axis).map(|(_, usage)| usage.count).sum::<u32>();
     let total: u32 = uses.iter().map(|(_, usage)| usage.count).sum();
     let favourite = uses.iter().copied().max_by_key(|(_, usage)| usage.count);
 
@@ -103,14 +99,12 @@ fn dimension_axis(
         (Some(declared), _) => (declared, AxisBasis::Bounds),
         (None, _) => {
             let axis = majority(&uses)?;
-            let witness =
-                uses.iter().copied().filter(|(use_axis, _)| *use_axis == axis).max_by_key(|(_, usage)| usage.count)?;
+            let witness = uses.iter().copied().filter(|vote| vote.0 == axis).max_by_key(|(_, usage)| usage.count)?;
             let is_decided = (has_suspect_bounds || votes(axis) >= MIN_VOTES) && 4 * votes(axis) >= 3 * total;
             is_decided.then_some((witness, AxisBasis::Subscripts))?
         }
     };
-    let mut procedures: Vec<usize> =
-        uses.iter().filter(|(use_axis, _)| *use_axis != axis).map(|(_, usage)| usage.procedure).collect();
+    let mut procedures: Vec<_> = uses.iter().filter(|vote| vote.0 != axis).map(|(_, usage)| usage.procedure).collect();
     procedures.sort_unstable();
     procedures.dedup();
     Some(DimensionAxis {

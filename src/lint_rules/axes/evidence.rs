@@ -198,27 +198,17 @@ pub(super) fn collect(view: &FileView<'_>) -> FileAxes {
     let mut definitions: Vec<_> = sites.assignments.iter().map(|site| (site.variable, copied(&site.value))).collect();
     definitions.dedup();
     let calls = call_evidence(&sites);
-    let squares = square_uses(&sites);
+    let square_uses = square_uses(&sites);
     let lengths = lengths::length_facts(&sites);
-    let FileSites { variables, resized_extents: resized, .. } = sites;
-    FileAxes {
-        variables,
-        units,
-        ties: ties.weights,
-        definitions,
-        arrays,
-        calls,
-        square_uses: squares,
-        resized_extents: resized,
-        lengths,
-    }
+    let FileSites { variables, resized_extents, .. } = sites;
+    FileAxes { variables, units, ties: ties.weights, definitions, arrays, calls, square_uses, resized_extents, lengths }
 }
 
 fn square_uses(sites: &FileSites) -> Vec<(usize, usize)> {
     let (mut squares, mut seen) = (Vec::new(), FxHashSet::default());
     for tuple in &sites.tuples {
         for (position, index) in tuple.indices.iter().enumerate() {
-            if tuple.indices[..position].iter().any(|earlier_index| earlier_index.set == index.set)
+            if tuple.indices[..position].iter().any(|earlier| earlier.set == index.set)
                 && seen.insert((tuple.unit, index.set))
             {
                 squares.extend(sites.sets[index.set].iter().map(|&variable| (tuple.unit.index(), variable)));

@@ -51,17 +51,17 @@ impl<'a> AxisFile<'a> {
         let tuples = sites.tuples.iter().enumerate().rev().filter(|(_, tuple)| tuple.role == TupleRole::Declaration);
         let declarations = tuples.map(|(index, tuple)| (tuple.array, index)).collect();
         let sets: Vec<_> = sites.sets.iter().map(|set| renumbered(set)).collect();
-        let mut compared: FxHashMap<_, Vec<usize>> = FxHashMap::default();
+        let mut compared_axes: FxHashMap<_, Vec<usize>> = FxHashMap::default();
         for &(unit, left, right) in &sites.comparisons {
             let axes = model.axis_of(&sets[left]).zip(model.axis_of(&sets[right]));
             let Some((left, right)) = axes.filter(|&(left, right)| model.contrast_of_axes(left, right).is_some())
             else {
                 continue;
             };
-            compared.entry((unit, left)).or_default().push(right);
-            compared.entry((unit, right)).or_default().push(left);
+            compared_axes.entry((unit, left)).or_default().push(right);
+            compared_axes.entry((unit, right)).or_default().push(left);
         }
-        AxisFile { view, model, sites, variables, sets, dimensions, declarations, compared_axes: compared }
+        AxisFile { view, model, sites, variables, sets, dimensions, declarations, compared_axes }
     }
 
     /// Returns the syntax tree. Only a finding needs it, so a cached file without findings is not parsed.
@@ -116,7 +116,6 @@ impl<'a> AxisFile<'a> {
         }
     }
 
-    /// Returns the source text of a part of a statement on one line.
     pub(super) fn text(&self, id: StatementId, span: Span) -> String {
         self.tree().excerpt(id, span)
     }
@@ -152,10 +151,8 @@ impl<'a> AxisFile<'a> {
         } else {
             String::new()
         };
-        finding.add_remark(format!(
-            "The two axes are kept apart in {}{mixing}",
-            counted(pair.separating_procedures, "procedure")
-        ));
+        let procedures = counted(pair.separating_procedures, "procedure");
+        finding.add_remark(format!("The two axes are kept apart in {procedures}{mixing}"));
     }
 
     /// Suggests the only plausible replacement for a part of a statement, unless that part comes from a macro.

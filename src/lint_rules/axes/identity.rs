@@ -132,12 +132,10 @@ impl<'t> Identities<'t> {
 
     /// Returns the key of the procedure that a symbol names. It equals [`Tree::unit_path`] of its definition.
     pub(super) fn procedure_key(&self, id: SymbolId) -> Option<String> {
+        use SymbolKind::{ExternalProcedure, Function, Subroutine};
         let symbol = self.resolved.symbol(id);
         let name = self.tree.names.text(symbol.name);
-        let is_procedure = matches!(
-            symbol.kind,
-            SymbolKind::Function { .. } | SymbolKind::Subroutine { .. } | SymbolKind::ExternalProcedure
-        );
+        let is_procedure = matches!(symbol.kind, Function { .. } | Subroutine { .. } | ExternalProcedure);
         if !is_procedure || symbol.is_dummy || symbol.is_pointer {
             return None;
         }

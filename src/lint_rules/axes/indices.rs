@@ -194,7 +194,6 @@ impl<'t> IndexReader<'t> {
         self.intern_set(variables)
     }
 
-    /// Returns the range of the innermost enclosing loop.
     pub(super) fn innermost_loop(&self) -> Option<usize> {
         self.loops.last().map(|&(range, _)| range)
     }
@@ -239,10 +238,7 @@ impl<'t> IndexReader<'t> {
             self.sites.comparisons.push((self.unit, rows, columns));
         }
         let is_base = |term: &BoundTerm| {
-            ends[1]
-                .variables
-                .iter()
-                .any(|upper_term| upper_term.variable == term.variable && upper_term.is_negated == term.is_negated)
+            ends[1].variables.iter().any(|end| end.variable == term.variable && end.is_negated == term.is_negated)
         };
         let is_combined = ends[0].has_min
             || ends[1].has_max
@@ -296,19 +292,13 @@ impl<'t> IndexReader<'t> {
             let sign = if is_negated { -sign } else { sign };
             match integer_literal(summand) {
                 Some(value) => terms.offset = terms.offset.checked_add(value.checked_mul(sign)?)?,
-                None => self.add_reference(as_reference(summand)?, summand.span, sign < 0, terms)?,
+                None => self.add_operand(as_reference(summand)?, summand.span, sign < 0, terms)?,
             }
         }
         Some(())
     }
 
-    fn add_reference(
-        &mut self,
-        reference: &Reference,
-        span: Span,
-        negated: bool,
-        terms: &mut IndexTerms,
-    ) -> Option<()> {
+    fn add_operand(&mut self, reference: &Reference, span: Span, negated: bool, terms: &mut IndexTerms) -> Option<()> {
         if let Some(range) = reference.as_name().and_then(|name| self.loop_over(name.name)) {
             terms.counters.push((range, span));
             terms.subtracted_count += usize::from(negated);
@@ -367,9 +357,7 @@ impl<'t> IndexReader<'t> {
         let Some(name) = subscript.as_name() else { return };
         let from = match self.loop_over(name.name) {
             Some(range) => self.sites.ranges[range].set,
-            None => self
-                .designated_variable(subscript)
-                .map_or(NO_VARIABLES, |variable| self.intern_set(smallvec![variable])),
+            None => self.designated_variable(subscript).map_or(NO_VARIABLES, |index| self.intern_set(smallvec![index])),
         };
         let to = self.intern_set(smallvec![variable]);
         self.sites.lookups.push((self.unit, to, from));

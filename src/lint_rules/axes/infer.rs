@@ -144,18 +144,15 @@ impl AxisPartition {
     fn multi_axis_variables(&self, kind: TieKind) -> FxHashSet<usize> {
         let (mut sources, mut polymorphic) = (FxHashMap::<usize, Vec<usize>>::default(), FxHashSet::default());
         for (tie, _) in self.ties.iter().filter(|(tie, _)| tie.kind == kind) {
-            let (node, source_groups) = (self.nodes[tie.right], sources.entry(tie.left).or_default());
+            let (node, groups) = (self.nodes[tie.right], sources.entry(tie.left).or_default());
             let group = self.groups.group(node);
-            if self.dissent_percent[node] > MAX_DISSENT
-                || polymorphic.contains(&tie.left)
-                || source_groups.contains(&group)
-            {
+            if self.dissent_percent[node] > MAX_DISSENT || polymorphic.contains(&tie.left) || groups.contains(&group) {
                 continue;
             }
-            if source_groups.iter().any(|&other_group| self.groups.are_opposed(group, other_group)) {
+            if groups.iter().any(|&other_group| self.groups.are_opposed(group, other_group)) {
                 polymorphic.insert(tie.left);
             }
-            source_groups.push(group);
+            groups.push(group);
         }
         polymorphic
     }
@@ -198,9 +195,5 @@ fn shared_widths(edges: &[BalancedEdge], count: usize) -> Vec<bool> {
             to_others[right] = opposition.max(to_others[right]);
         }
     }
-    to_itself
-        .into_iter()
-        .zip(to_others)
-        .map(|(self_opposition, other_opposition)| self_opposition > 0 && 2 * self_opposition >= other_opposition)
-        .collect()
+    to_itself.into_iter().zip(to_others).map(|(own, others)| own > 0 && 2 * own >= others).collect()
 }

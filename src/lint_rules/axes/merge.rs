@@ -42,13 +42,12 @@ impl FileNumbering {
         variables.iter().map(|&variable| self.variables[variable]).collect()
     }
 
-    /// Adds one file's bounds or subscripts for an array dimension to `merged_uses`. A use is not counted again if another
-    /// preprocessor configuration of the file has already added it.
+    /// Adds one file's bounds or subscripts for an array dimension to `merged_uses`. A use is not counted again if
+    /// another preprocessor configuration of the file has already added it.
     fn add_uses(&self, merged_uses: &mut Vec<DimensionUse>, uses: &[DimensionUse], is_repeated: bool) {
         for usage in uses {
             let (procedure, variables) = (self.procedures[usage.procedure], self.program_variables(&usage.variables));
-            let is_duplicate =
-                |candidate: &&mut DimensionUse| candidate.procedure == procedure && candidate.variables == variables;
+            let is_duplicate = |other: &&mut DimensionUse| other.procedure == procedure && other.variables == variables;
             match is_repeated.then(|| merged_uses.iter_mut().rev().find(is_duplicate)).flatten() {
                 Some(duplicate) => duplicate.count = duplicate.count.max(usage.count),
                 None => merged_uses.push(DimensionUse { procedure, variables, count: usage.count }),
@@ -149,10 +148,10 @@ impl ProgramEvidence {
             self.variables.push(variable.clone());
             return self.variables.len() - 1;
         };
-        let existing_variable = &mut self.variables[index];
-        existing_variable.is_summand |= variable.is_summand;
-        existing_variable.is_extent |= variable.is_extent;
-        existing_variable.is_incremented |= variable.is_incremented;
+        let existing = &mut self.variables[index];
+        existing.is_summand |= variable.is_summand;
+        existing.is_extent |= variable.is_extent;
+        existing.is_incremented |= variable.is_incremented;
         index
     }
 
@@ -185,7 +184,6 @@ impl ProgramEvidence {
     }
 }
 
-/// Returns the dummy argument that corresponds to an actual argument.
 pub(super) fn dummy_for<'d>(
     dummies: &'d [DummyEvidence],
     position: usize,

@@ -118,8 +118,7 @@ pub(super) fn solve(files: &[(&Path, &FileAxes)], stated_axes: &StatedAxes) -> P
     let _phase = tracing::info_span!("axes", files = files.len()).entered();
     let program = ProgramEvidence::new(files);
     let (partition, groups) = infer_axes(&program, stated_axes);
-    let ProgramEvidence { variables, indices, arrays, signatures, square_uses: squares, origins, lengths, .. } =
-        program;
+    let ProgramEvidence { variables, indices, arrays, signatures, square_uses, origins, lengths, .. } = program;
     let mut model = ProgramAxes { variables, indices, signatures, origins, lengths, ..ProgramAxes::default() };
     model.add_members(&partition, &groups, stated_axes);
     let mut mixtures = model.add_ties(&partition);
@@ -130,7 +129,7 @@ pub(super) fn solve(files: &[(&Path, &FileAxes)], stated_axes: &StatedAxes) -> P
         }
         model.arrays.insert((key, dimensions.len()), axes);
     }
-    let squares = squares.into_iter().filter_map(|(unit, variable)| Some((unit, model.members[variable]?.axis)));
+    let squares = square_uses.into_iter().filter_map(|(unit, variable)| Some((unit, model.members[variable]?.axis)));
     for (_, axis) in squares.collect::<FxHashSet<_>>() {
         model.axes[axis].squaring_procedures += 1;
     }
@@ -210,15 +209,11 @@ impl ProgramAxes {
     fn add_mixtures(&self, evidence: &DimensionEvidence, mut usual_axis: Option<usize>, mixtures: &mut Mixtures) {
         for usage in evidence.bounds.iter().chain(&evidence.subscripts) {
             let Some(axis) = self.axis_of(&usage.variables) else { continue };
-            let expected_axis = *usual_axis.get_or_insert(axis);
-            mixtures.extend(
-                (axis != expected_axis)
-                    .then_some(((axis.min(expected_axis), axis.max(expected_axis)), usage.procedure)),
-            );
+            let usual = *usual_axis.get_or_insert(axis);
+            mixtures.extend((axis != usual).then_some(((axis.min(usual), axis.max(usual)), usage.procedure)));
         }
     }
 
-    /// Returns the index of a variable.
     pub(super) fn variable(&self, key: &str) -> Option<usize> {
         self.indices.get(key).copied()
     }
@@ -233,7 +228,6 @@ impl ProgramAxes {
         self.axes[axis].separating_procedures >= PROCEDURES_PER_SQUARE * self.axes[axis].squaring_procedures.max(1)
     }
 
-    /// Tests whether the given variables are all named constants.
     pub(super) fn are_constant(&self, variables: &[usize]) -> bool {
         variables.iter().all(|&variable| self.variables[variable].constant.is_some())
     }
@@ -257,12 +251,10 @@ impl ProgramAxes {
         self.arrays.get(&(key.to_owned(), rank)).map(Vec::as_slice)
     }
 
-    /// Returns the dummy arguments of a procedure.
     pub(super) fn signature(&self, key: &str) -> Option<&[DummyEvidence]> {
         self.signatures.get(key)?.as_deref()
     }
 
-    /// Returns the evidence between two axes.
     pub(super) fn pair(&self, left: usize, right: usize) -> AxisPair {
         self.pairs.get(&(left.min(right), left.max(right))).copied().unwrap_or_default()
     }
@@ -300,11 +292,8 @@ impl ProgramAxes {
         let best = |variables: &[usize], axis| {
             let shares_origin_axis = |&&copy: &&usize| self.axis_of(&[copy]) == self.axis_of(&[self.origins[copy]]);
             let origins = variables.iter().filter(shares_origin_axis).map(|&copy| &self.origins[copy]);
-            variables
-                .iter()
-                .chain(origins)
-                .filter_map(|&variable| self.variable_contrast(variable, axis, is_one_vector))
-                .max()
+            let candidates = variables.iter().chain(origins);
+            candidates.filter_map(|&variable| self.variable_contrast(variable, axis, is_one_vector)).max()
         };
         let contrast = axis_contrast.min(best(left, right_axis)?).min(best(right, left_axis)?);
         let contrast = if is_one_vector && contrast == Contrast::Sparse { Contrast::Clear } else { contrast };

@@ -39,7 +39,6 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
         RangeChecker { file, uses, fillers: OnceCell::new() }
     }
 
-    /// Returns the finding on a range, if it has one.
     pub(super) fn finding(&self, index: usize) -> Option<Finding> {
         let range = &self.file.sites.ranges[index];
         match self.file.axis(range.set) {
@@ -158,11 +157,11 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
             ),
         };
         let mut foreign_terms = self.off_axis_terms(range, expected);
-        let foreign_term = foreign_terms.next().filter(|_| foreign_terms.next().is_none());
-        let reason = reason.or_else(|| self.size_doubt(range, first, foreign_term));
+        let foreign = foreign_terms.next().filter(|_| foreign_terms.next().is_none());
+        let reason = reason.or_else(|| self.size_doubt(range, first, foreign));
         let mut finding = file.finding(&MIXED_AXIS_RANGE, range.statement, reason, message);
         subjects.into_iter().for_each(|subject| finding.add_subject(subject));
-        finding.blame(file.location(foreign_term.map_or(range.span, |term| term.span)), format!("not on {phrase}"));
+        finding.blame(file.location(foreign.map_or(range.span, |term| term.span)), format!("not on {phrase}"));
         if range.counter.is_some() {
             cite_use(file, &mut finding, first);
         }
@@ -173,26 +172,20 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
             cite_dimension(file, &mut finding, first);
         }
         file.explain_contrast(&mut finding, actual_variables, expected_variables);
-        if let Some((term, text)) = foreign_term.and_then(|term| Some((term, self.replacement(range, term, expected)?)))
-        {
+        if let Some((term, text)) = foreign.and_then(|term| Some((term, self.replacement(range, term, expected)?))) {
             file.suggest(&mut finding, range.statement, term.span, text);
         }
         Some(finding)
     }
 
-    /// Returns the reason why a range may have a size that is unrelated to the axis of the dimension in `usage`. `foreign_term`
-    /// is the variable that is on another axis, if the range has exactly one.
-    fn size_doubt(
-        &self,
-        range: &RangeSite,
-        usage: &IndexUse<'_>,
-        foreign_term: Option<BoundTerm>,
-    ) -> Option<AxisReason> {
+    /// Returns the reason why a range may have a size that is unrelated to the axis of the dimension in `usage`.
+    /// `foreign` is the variable that is on another axis, if the range has exactly one.
+    fn size_doubt(&self, range: &RangeSite, usage: &IndexUse<'_>, foreign: Option<BoundTerm>) -> Option<AxisReason> {
         if usage.tuple.role == TupleRole::Declaration {
             // An array is often declared with a maximum size in a unit that does not know the exact size.
             let knows_size =
                 |term: BoundTerm| self.fillers().contains_key(&self.pattern(range, term.span, usage.expected.axis));
-            if !foreign_term.is_some_and(knows_size) || is_growing_list(self.file, usage) {
+            if !foreign.is_some_and(knows_size) || is_growing_list(self.file, usage) {
                 return Some(AxisReason::Capacity);
             }
             return is_passed_with_size(self.file, usage).then_some(AxisReason::SizeOfDummy);
@@ -204,13 +197,12 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
 
     /// Returns the variables of a range that are on a different axis from the given one.
     fn off_axis_terms(&self, range: &RangeSite, axis: usize) -> impl Iterator<Item = BoundTerm> {
-        let bound_terms = terms(range).map(|(_, term)| term);
-        bound_terms
-            .filter(move |term| self.file.axis_of_variable(term.variable).is_some_and(|term_axis| term_axis != axis))
+        let terms = terms(range).map(|(_, term)| term);
+        terms.filter(move |term| self.file.axis_of_variable(term.variable).is_some_and(|other| other != axis))
     }
 
-    /// Returns the variable of `axis` that similar ranges in the same unit use instead of `wrong_term`, if there is exactly
-    /// one.
+    /// Returns the variable of `axis` that similar ranges in the same unit use instead of `wrong_term`, if there is
+    /// exactly one.
     fn replacement(&self, range: &RangeSite, wrong_term: BoundTerm, axis: usize) -> Option<String> {
         let (term, statement) = (*self.fillers().get(&self.pattern(range, wrong_term.span, axis))?)?;
         (!self.file.tree().is_from_macro(statement)).then(|| self.file.text(statement, term.span))
@@ -247,11 +239,10 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
 /// Tests whether a counter that a loop advances by hand, as in `n = n + 1`, indexes a declared dimension.
 fn is_growing_list(file: &AxisFile<'_>, declared: &IndexUse<'_>) -> bool {
     let sites = &file.sites;
-    let array_tuples = sites.tuples.iter().filter(|tuple| tuple.array == declared.tuple.array);
-    let indices = array_tuples
-        .map(|tuple| tuple.indices[declared.dimension])
-        .filter(|index| index.origin == IndexOrigin::Variable);
-    indices.flat_map(|index| &sites.sets[index.set]).any(|&variable| sites.variables[variable].is_incremented)
+    let tuples = sites.tuples.iter().filter(|tuple| tuple.array == declared.tuple.array);
+    let indices = tuples.map(|tuple| tuple.indices[declared.dimension]);
+    let variables = indices.filter(|index| index.origin == IndexOrigin::Variable);
+    variables.flat_map(|index| &sites.sets[index.set]).any(|&variable| sites.variables[variable].is_incremented)
 }
 
 /// Returns the variables of a range, each with the bound in which it occurs: 0 for the first and 1 for the second.

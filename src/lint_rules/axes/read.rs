@@ -27,7 +27,6 @@ const MAX_LOOPS: usize = 128;
 /// The maximum number of enclosing constructs that are searched for a loop.
 const MAX_NESTING: usize = 32;
 
-/// Returns the tables of a file.
 pub(super) fn read_sites(view: &FileView<'_>) -> FileSites {
     view.cached(&|| read_tree(view))
 }
@@ -186,10 +185,7 @@ impl<'t> SiteReader<'t> {
         let (ExpressionKind::Reference(left), ExpressionKind::Reference(right)) = (&left.kind, &right.kind) else {
             return None;
         };
-        let counter = |argument: &Argument| {
-            let index = argument.reference()?;
-            self.0.loop_over(index.as_name()?.name)
-        };
+        let counter = |argument: &Argument| self.0.loop_over(argument.reference()?.as_name()?.name);
         let mut exchanged = left.arguments().zip(right.arguments()).filter_map(|(left_argument, right_argument)| {
             Some((counter(left_argument)?, counter(right_argument)?)).filter(|(first, second)| first != second)
         });
@@ -217,9 +213,7 @@ impl<'t> SiteReader<'t> {
     fn end_of_construct(&self) -> StatementId {
         let IndexReader { tree, statement, .. } = self.0;
         let construct = tree.construct_of[statement].map(|construct| &tree.constructs[construct]);
-        construct
-            .filter(|construct| construct.headers.first() == Some(&statement))
-            .map_or(statement, |construct| construct.last)
+        construct.filter(|block| block.headers.first() == Some(&statement)).map_or(statement, |block| block.last)
     }
 
     fn open_loop(&mut self, counter: Identifier, lower: Option<&Expression>, upper: &Expression) {
@@ -231,10 +225,9 @@ impl<'t> SiteReader<'t> {
     }
 
     fn open_loops(&mut self, header: &ConcurrentHeader) {
-        header
-            .controls
-            .iter()
-            .for_each(|control| self.open_loop(control.variable, Some(&control.lower), &control.upper));
+        for control in &header.controls {
+            self.open_loop(control.variable, Some(&control.lower), &control.upper);
+        }
     }
 
     fn read_subscript(&mut self, item: &Argument, role: TupleRole) -> IndexSite {
@@ -280,14 +273,8 @@ impl<'t> SiteReader<'t> {
                 arguments.push(ArgumentSite { position, keyword, span: argument.span, value });
             }
         }
-        let choice = tree.construct_of[statement].filter(|&id| tree.constructs[id].headers.len() > 1);
-        self.0.sites.calls.push(CallWithAxes {
-            statement,
-            unit: self.0.unit,
-            callee,
-            arguments,
-            branching_construct: choice,
-        });
+        let branching_construct = tree.construct_of[statement].filter(|&id| tree.constructs[id].headers.len() > 1);
+        self.0.sites.calls.push(CallWithAxes { statement, unit: self.0.unit, callee, arguments, branching_construct });
         Some(())
     }
 

@@ -12,7 +12,7 @@ use super::file::AxisFile;
 use super::model::Contrast;
 use super::reasons::AxisReason;
 use super::rules::{MIXED_AXIS_RANGE, WRONG_AXIS_SUBSCRIPT};
-use super::sites::{IndexOrigin, IndexSite, TupleRole, TupleSite};
+use super::sites::{IndexOrigin, TupleRole, TupleSite};
 
 /// The maximum number of array references in one statement that are compared with each other.
 const MAX_NEIGHBOURS: usize = 32;
@@ -45,10 +45,8 @@ pub(super) fn repeated_bounds(file: &AxisFile<'_>) -> Vec<Finding> {
     for tuple in declarations() {
         // A subscript on any axis decides the matter, and the other checks report a contradiction.
         let is_untested = |dimension: usize| {
-            let dimension_axis = file.dimension(tuple.array, dimension);
-            dimension_axis.is_some_and(|dimension_axis| {
-                dimension_axis.basis == AxisBasis::Bounds && dimension_axis.subscript_count == 0
-            })
+            let axis = file.dimension(tuple.array, dimension);
+            axis.is_some_and(|axis| axis.basis == AxisBasis::Bounds && axis.subscript_count == 0)
         };
         let upper = |dimension: usize| match tuple.indices[dimension].origin {
             IndexOrigin::Range(range) => file.sites.ranges[range].ends[1].first().map(|term| term.variable),
@@ -105,7 +103,7 @@ pub(super) fn repeated_subscripts(file: &AxisFile<'_>) -> Vec<Finding> {
         {
             let (left, right) = (&tuple.indices[first], &tuple.indices[second]);
             let (diagonal, crosses_axes) = counts.entry((tuple.array, first, second)).or_default();
-            if let Some(range) = counter_range(left).filter(|&range| counter_range(right) == Some(range)) {
+            if let Some(range) = left.counter_range().filter(|&range| right.counter_range() == Some(range)) {
                 *diagonal += 1;
                 diagonals.push((position, first, second, range));
             } else {
@@ -117,13 +115,13 @@ pub(super) fn repeated_subscripts(file: &AxisFile<'_>) -> Vec<Finding> {
     for (position, first, second, range) in diagonals {
         let tuple = &tuples[position];
         let uses_counter =
-            |tuple: &TupleSite, range: usize| tuple.indices.iter().any(|index| counter_range(index) == Some(range));
+            |tuple: &TupleSite, range: usize| tuple.indices.iter().any(|index| index.counter_range() == Some(range));
         let nearby = tuples[position.saturating_sub(MAX_NEIGHBOURS)..].iter().take(2 * MAX_NEIGHBOURS);
         let siblings = nearby.filter(|neighbour| {
             neighbour.statement == tuple.statement && neighbour.array != tuple.array && uses_counter(neighbour, range)
         });
         let omitted = siblings.flat_map(|sibling| &sibling.indices).find(|index| {
-            counter_range(index).is_some_and(|other_range| !uses_counter(tuple, other_range))
+            index.counter_range().is_some_and(|other_range| !uses_counter(tuple, other_range))
                 && is_clear(index.set, tuple.indices[first].set)
         });
         let Some(omitted) = omitted.filter(|_| counts[&(tuple.array, first, second)] == (1, true)) else { continue };
@@ -143,9 +141,4 @@ pub(super) fn repeated_subscripts(file: &AxisFile<'_>) -> Vec<Finding> {
 /// Returns all pairs of dimension numbers of an array reference or declaration, the smaller number first.
 fn dimension_pairs(tuple: &TupleSite) -> impl Iterator<Item = (usize, usize)> {
     (0..tuple.indices.len()).flat_map(|second| (0..second).map(move |first| (first, second)))
-}
-
-/// Returns the range of the loop, if the index is a loop variable.
-fn counter_range(index: &IndexSite) -> Option<usize> {
-    if let IndexOrigin::Counter(range, _) = index.origin { Some(range) } else { None }
 }

@@ -136,6 +136,13 @@ pub(super) struct IndexSite {
     pub origin: IndexOrigin,
 }
 
+impl IndexSite {
+    /// Returns the range of the loop, if the index is a loop variable.
+    pub(super) fn counter_range(&self) -> Option<usize> {
+        if let IndexOrigin::Counter(range, _) = self.origin { Some(range) } else { None }
+    }
+}
+
 /// The purpose of the parenthesised list after an array name.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub(super) enum TupleRole {

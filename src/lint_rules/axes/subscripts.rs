@@ -11,24 +11,19 @@ use super::rules::WRONG_AXIS_SUBSCRIPT;
 use super::sites::{IndexOrigin, RangeSite, TupleRole};
 use super::uses::{IndexSource, IndexUse, IndexUses, SuspectIndex};
 
-/// Returns the X002 findings of a file, one for each distinct reference of a statement. The ranges in `reported_ranges` already
-/// have a finding.
-pub(super) fn findings<'f>(
-    file: &AxisFile<'_>,
-    uses: &IndexUses<'f>,
-    reported_ranges: &FxHashSet<usize>,
-) -> Vec<Finding> {
+/// Returns the X002 findings of a file, one for each distinct reference of a statement. The ranges in `reported`
+/// already have a finding.
+pub(super) fn findings(file: &AxisFile<'_>, uses: &IndexUses<'_>, reported: &FxHashSet<usize>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for tuple_uses in uses.uses.chunk_by(|left, right| std::ptr::eq(left.tuple, right.tuple)) {
         let is_open = |usage: &&IndexUse<'_>| {
             usage.tuple.role == TupleRole::Reference
                 && !matches!(usage.index().origin, IndexOrigin::Range(_))
                 && !uses.is_deliberate_deviation(usage.source())
-                && !matches!(usage.source(), IndexSource::Range(range) if reported_ranges.contains(&range))
+                && !matches!(usage.source(), IndexSource::Range(range) if reported.contains(&range))
         };
-        findings.extend(
-            uses.strongest_suspect(&mut tuple_uses.iter().filter(is_open)).map(|suspect| finding(file, suspect)),
-        );
+        let suspect = uses.strongest_suspect(&mut tuple_uses.iter().filter(is_open));
+        findings.extend(suspect.map(|suspect| finding(file, suspect)));
     }
     findings.dedup_by(|next, first| (&next.location, &next.message) == (&first.location, &first.message));
     findings
@@ -41,8 +36,8 @@ fn finding(file: &AxisFile<'_>, suspect: SuspectIndex<'_>) -> Finding {
     let partner = exchanged_with(file, usage);
     let text = file.text(tuple.statement, index.span);
     let message = match partner {
-        Some(other_dimension) => {
-            let (first, second) = (number.min(other_dimension + 1), number.max(other_dimension + 1));
+        Some(other) => {
+            let (first, second) = (number.min(other + 1), number.max(other + 1));
             format!("Subscripts {first} and {second} of '{array}' seem to be exchanged")
         }
         None => {
@@ -55,25 +50,19 @@ fn finding(file: &AxisFile<'_>, suspect: SuspectIndex<'_>) -> Finding {
     if partner.is_none() {
         finding.add_subject(&text);
     }
-    for index in std::iter::once(index).chain(partner.map(|other_dimension| tuple.indices[other_dimension])) {
+    for index in std::iter::once(index).chain(partner.map(|other| tuple.indices[other])) {
         finding.blame(file.location(index.span), format!("on {}", file.axis_phrase(&file.sets[index.set])));
     }
     cite_dimension(file, &mut finding, usage);
     file.explain_contrast(&mut finding, &file.sets[index.set], &usage.expected.witnesses);
-    if let Some(other_dimension) = partner {
-        let [left, right] = [usage.dimension.min(other_dimension), usage.dimension.max(other_dimension)]
-            .map(|dimension| tuple.indices[dimension].span);
-        let (combined_span, text) =
-            (Span::new(left.start, right.end.max(left.start)), |span| file.text(tuple.statement, span));
-        let location = file.location(combined_span);
+    if let Some(other) = partner {
+        let [left, right] =
+            [usage.dimension.min(other), usage.dimension.max(other)].map(|dimension| tuple.indices[dimension].span);
+        let (both, text) = (Span::new(left.start, right.end.max(left.start)), |span| file.text(tuple.statement, span));
+        let location = file.location(both);
         if location.start.line == location.end.line && left.end <= right.start {
             let between = String::from_utf8_lossy(file.tree().source.texts.bytes(Span::new(left.end, right.start)));
-            file.suggest(
-                &mut finding,
-                tuple.statement,
-                combined_span,
-                format!("{}{between}{}", text(right), text(left)),
-            );
+            file.suggest(&mut finding, tuple.statement, both, format!("{}{between}{}", text(right), text(left)));
         }
     } else if let IndexOrigin::Counter(_, name) = index.origin
         && let Some(&RangeSite { statement, counter: Some((_, counter)), .. }) = unused_counter(file, usage)
@@ -88,14 +77,8 @@ fn finding(file: &AxisFile<'_>, suspect: SuspectIndex<'_>) -> Finding {
 
 /// Tests whether the loop variable of a subscript occurs in another subscript of the reference too.
 fn is_repeated(usage: &IndexUse<'_>) -> bool {
-    let IndexOrigin::Counter(range, _) = usage.index().origin else { return false };
-    usage
-        .tuple
-        .indices
-        .iter()
-        .filter(|index| matches!(index.origin, IndexOrigin::Counter(counter_range, _) if counter_range == range))
-        .count()
-        > 1
+    let Some(range) = usage.index().counter_range() else { return false };
+    usage.tuple.indices.iter().filter(|index| index.counter_range() == Some(range)).count() > 1
 }
 
 /// Tests whether a reference repeats a loop variable, as `a(i,i)` does, where no other index could have been meant:
@@ -104,12 +87,8 @@ fn is_diagonal(file: &AxisFile<'_>, usage: &IndexUse<'_>) -> bool {
     let (sites, tuple) = (&file.sites, usage.tuple);
     let loops = std::iter::successors(tuple.enclosing_loop, |&outer| sites.ranges[outer].enclosing_loop)
         .map(|range| sites.ranges[range].set);
-    let in_loop = sites
-        .tuples
-        .iter()
-        .filter(|neighbour| neighbour.enclosing_loop == tuple.enclosing_loop)
-        .flat_map(|neighbour| &neighbour.indices);
-    let mut sets = loops.chain(in_loop.map(|index| index.set));
+    let in_loop = sites.tuples.iter().filter(|neighbour| neighbour.enclosing_loop == tuple.enclosing_loop);
+    let mut sets = loops.chain(in_loop.flat_map(|neighbour| &neighbour.indices).map(|index| index.set));
     is_repeated(usage) && sets.all(|set| file.axis(set) != Some(usage.expected.axis))
 }
 
@@ -138,18 +117,18 @@ pub(super) fn cite_dimension(file: &AxisFile<'_>, finding: &mut Finding, usage: 
 /// Tests whether the subscript that belongs in this dimension appears in another dimension of the same reference.
 pub(super) fn is_permuted(file: &AxisFile<'_>, usage: &IndexUse<'_>) -> bool {
     let (tuple, axis) = (usage.tuple, usage.expected.axis);
-    (0..tuple.indices.len()).any(|other_dimension| {
-        file.axis(tuple.indices[other_dimension].set) == Some(axis)
-            && file.dimension(tuple.array, other_dimension).is_none_or(|expected| expected.axis != axis)
+    (0..tuple.indices.len()).any(|other| {
+        file.axis(tuple.indices[other].set) == Some(axis)
+            && file.dimension(tuple.array, other).is_none_or(|expected| expected.axis != axis)
     })
 }
 
 /// Returns the other dimension if two subscripts are swapped, so that each is on the axis of the other's dimension.
 pub(super) fn exchanged_with(file: &AxisFile<'_>, usage: &IndexUse<'_>) -> Option<usize> {
     let (tuple, actual_axis) = (usage.tuple, file.axis(usage.index().set)?);
-    (0..tuple.indices.len()).find(|&other_dimension| {
-        file.axis(tuple.indices[other_dimension].set) == Some(usage.expected.axis)
-            && file.dimension(tuple.array, other_dimension).is_some_and(|expected| expected.axis == actual_axis)
+    (0..tuple.indices.len()).find(|&other| {
+        file.axis(tuple.indices[other].set) == Some(usage.expected.axis)
+            && file.dimension(tuple.array, other).is_some_and(|expected| expected.axis == actual_axis)
     })
 }
 
@@ -157,13 +136,7 @@ pub(super) fn exchanged_with(file: &AxisFile<'_>, usage: &IndexUse<'_>) -> Optio
 /// the dimension's axis and whose variable is missing from the reference.
 pub(super) fn unused_counter<'f>(file: &'f AxisFile<'_>, usage: &IndexUse<'_>) -> Option<&'f RangeSite> {
     let ranges = &file.sites.ranges;
-    let is_used = |range: usize| {
-        usage
-            .tuple
-            .indices
-            .iter()
-            .any(|index| matches!(index.origin, IndexOrigin::Counter(counter_range, _) if counter_range == range))
-    };
+    let is_used = |range: usize| usage.tuple.indices.iter().any(|index| index.counter_range() == Some(range));
     let mut candidates = std::iter::successors(usage.tuple.enclosing_loop, |&range| ranges[range].enclosing_loop)
         .filter(|&range| file.axis(ranges[range].set) == Some(usage.expected.axis) && !is_used(range));
     candidates.next().filter(|_| candidates.next().is_none()).map(|range| &ranges[range])

@@ -41,7 +41,6 @@ impl IndexUse<'_> {
         self.tuple.indices[self.dimension]
     }
 
-    /// Returns the origin of the values of the index.
     pub(super) fn source(&self) -> IndexSource {
         match self.index().origin {
             IndexOrigin::Counter(range, _) | IndexOrigin::Range(range) => IndexSource::Range(range),
@@ -93,20 +92,13 @@ pub(super) struct IndexUses<'f> {
 }
 
 impl<'f> IndexUses<'f> {
-    /// Lists the indices of a file.
     pub(super) fn new(file: &'f AxisFile<'f>) -> Self {
         let (by_source, deviations, rotations) = Default::default();
         let lookups = file.sites.lookups.iter();
         let translations = lookups.filter_map(|&(unit, to, from)| Some((unit, from, file.axis(to)?))).collect();
-        let mut uses = IndexUses {
-            file,
-            uses: Vec::new(),
-            by_source,
-            deviations,
-            rotations,
-            reused_variables: reused_variables(file),
-            translations,
-        };
+        let reused_variables = reused_variables(file);
+        let mut uses =
+            IndexUses { file, uses: Vec::new(), by_source, deviations, rotations, reused_variables, translations };
         for tuple in file.sites.tuples.iter().filter(|tuple| tuple.role != TupleRole::Inquiry) {
             if (0..tuple.indices.len()).any(|dimension| is_rotated(file, tuple, dimension)) {
                 uses.rotations.insert((tuple.unit, tuple.array));
@@ -232,11 +224,8 @@ fn reused_variables(file: &AxisFile<'_>) -> FxHashSet<usize> {
         *count += 1;
         *has_other_value |= file.axis(site.value.set) != file.axis_of_variable(site.variable);
     }
-    assigned
-        .into_iter()
-        .filter(|&(_, (count, has_other_value))| count > 1 && has_other_value)
-        .map(|entry| entry.0)
-        .collect()
+    assigned.retain(|_, &mut (count, has_other_value)| count > 1 && has_other_value);
+    assigned.into_keys().collect()
 }
 
 fn deviation_key(usage: &IndexUse<'_>, actual_axis: usize) -> (UnitId, usize, usize) {

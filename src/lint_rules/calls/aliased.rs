@@ -80,10 +80,8 @@ fn is_contiguous(actual: &Expression) -> bool {
         subscript.value == ArgumentValue::Section(Section { lower: None, upper: None, stride: None })
     };
     let mut rest = reference.arguments().skip_while(is_full_range);
-    !rest
-        .next()
-        .is_some_and(|subscript| matches!(&subscript.value, ArgumentValue::Section(range) if range.stride.is_some()))
-        && rest.all(|subscript| subscript.expression().is_some())
+    let is_strided = |item: &Argument| matches!(&item.value, ArgumentValue::Section(range) if range.stride.is_some());
+    !rest.next().is_some_and(is_strided) && rest.all(|subscript| subscript.expression().is_some())
 }
 
 /// A callee with the values that one call passes.
@@ -100,12 +98,8 @@ impl<'f> AliasedBody<'f, '_> {
         let symbol = |name| resolved.symbol_at(tree.units[self.body.id].last, tree.names.get(name)?);
         let (result, input) = (symbol(result)?, symbol(input)?);
         let layout = |symbol| {
-            let bounds = unit
-                .bounds
-                .get(&symbol)
-                .into_iter()
-                .flatten()
-                .flat_map(|dimension| [&dimension.lower, &dimension.upper]);
+            let dimensions = unit.bounds.get(&symbol).into_iter().flatten();
+            let bounds = dimensions.flat_map(|dimension| [&dimension.lower, &dimension.upper]);
             Vec::from_iter(bounds.rev().skip(1).map(|bound| substitute(bound.as_ref()?, self.passed_value)))
         };
         if unit.has_entry
@@ -163,10 +157,8 @@ impl<'f> AliasedBody<'f, '_> {
         let mut orders = Vec::from_iter(is_later.then_some((common, Condition::True)));
         for carrier in unit.loop_and_ancestors(common).map(|id| &unit.loops[id]) {
             let counter = carrier.counter.as_ref()?;
-            let (write_iteration, read_iteration) =
-                (variable_term(counter.variable), variable_term(unit.twin(counter.variable)));
-            let (low, high) =
-                if counter.step? > 0 { (write_iteration, read_iteration) } else { (read_iteration, write_iteration) };
+            let [writing, reading] = [counter.variable, unit.twin(counter.variable)].map(variable_term);
+            let (low, high) = if counter.step? > 0 { (writing, reading) } else { (reading, writing) };
             orders.push((carrier.parent, Condition::less(&low, &high)?));
         }
         let mut cases = Vec::new();
@@ -195,11 +187,8 @@ impl<'f> AliasedBody<'f, '_> {
                         return None;
                     }
                     let read_bound = &substitute(read_bound, &later_execution)?;
-                    parts.push(if is_below {
-                        Condition::at_most(write_bound, read_bound)
-                    } else {
-                        Condition::at_most(read_bound, write_bound)
-                    }?);
+                    let (low, high) = if is_below { (write_bound, read_bound) } else { (read_bound, write_bound) };
+                    parts.push(Condition::at_most(low, high)?);
                 }
             }
             cases.push(Condition::all(parts));
@@ -214,8 +203,7 @@ impl<'f> AliasedBody<'f, '_> {
 fn read_trails_write(read: &DataAccess, write: &DataAccess) -> bool {
     let sections =
         read.subscripts.iter().zip(&write.subscripts).filter(|pair| matches!(pair.1, AccessSubscript::Range(_)));
-    let mut shifts =
-        sections.filter_map(|(read_subscript, write_subscript)| index_distance(read_subscript, write_subscript));
+    let mut shifts = sections.filter_map(|(read, write)| index_distance(read, write));
     shifts.rfind(|&shift| shift != 0).is_some_and(|shift| shift < 0)
 }
 

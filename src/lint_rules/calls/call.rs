@@ -11,13 +11,13 @@ use camfort_project::workspace::FileView;
 use camfort_semantics::names::{Symbol, SymbolKind};
 use camfort_semantics::procedures::ProcedureLocation;
 use camfort_source::Span;
-use camfort_syntax::{Expression, ExpressionKind, Literal, LiteralKind, UnitId};
+use camfort_syntax::{Expression, ExpressionKind, Literal, LiteralKind, Reference, UnitId};
 use oxc_index::IndexVec;
 use rustc_hash::FxHashMap;
 
 use super::signature::{ProgramSignatures, Signature};
 use super::types::FileTypes;
-use crate::context::{FileContext, MentionContext, ProcedureContext};
+use crate::context::{FileContext, Mention, MentionContext, ProcedureContext};
 
 /// A file whose calls are checked.
 pub(super) struct CallingFile<'f, 't> {
@@ -135,16 +135,15 @@ impl ResolvedCall<'_, '_> {
     pub(super) fn is_ignored(&self, actual: &Expression) -> bool {
         let (tree, Some(symbol)) = (self.caller.file.tree(), self.symbol(actual)) else { return false };
         let is_shared = symbol.use_associated || symbol.in_common || symbol.is_equivalenced || symbol.is_target;
-        let mentions = self.caller.mentions().all().iter();
+        let is_own_read =
+            |mention: &&Mention<'_>| mention.is_read() && mention.reference.parts[0].name.name == symbol.name;
+        let is_callee = |procedure: &Reference| tree.names.text(procedure.parts[0].name.name) == self.site.name;
+        let mut reads = self.caller.mentions().all().iter().filter(is_own_read);
         matches!(symbol.kind, SymbolKind::Variable)
             && symbol.scope == self.caller.file.names().scope_of(tree.units[self.caller.id].last)
             && !(is_shared || symbol.is_dummy || symbol.is_result || symbol.is_pointer)
-            && mentions.filter(|mention| mention.is_read() && mention.reference.parts[0].name.name == symbol.name).all(
-                |mention| {
-                    matches!(mention.context, MentionContext::Argument { procedure, .. }
-                    if tree.names.text(procedure.parts[0].name.name) == self.site.name)
-                },
-            )
+            && reads
+                .all(|read| matches!(read.context, MentionContext::Argument { procedure, .. } if is_callee(procedure)))
     }
 
     /// Returns the value of an integer constant, or 0 or 1 for a logical literal.

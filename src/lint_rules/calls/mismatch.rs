@@ -55,11 +55,8 @@ fn mismatch(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option<Finding> 
     if let Some(shifted) = worst.filter(|worst| worst.severity > Severity::Note) {
         finding.add_remark(shifted.message);
     } else if missing_dummy.is_none() {
-        finding.lower_severity(if actual_count > expected {
-            CallReason::SurplusArguments
-        } else {
-            CallReason::UnusedArgument
-        });
+        let is_surplus = actual_count > expected;
+        finding.lower_severity(if is_surplus { CallReason::SurplusArguments } else { CallReason::UnusedArgument });
     }
     Some(finding)
 }
@@ -90,10 +87,8 @@ fn wrong_result(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option<Findi
             let declared_type =
                 call.file.types.symbol_type(symbol).filter(|_| !matches!(symbol.kind, SymbolKind::Generic { .. }))?;
             let result = callee.result.filter(|&result| types_differ(declared_type, result))?;
-            (
-                format!("returns {result}, but has the type {declared_type} here"),
-                tolerance_reason(call, declared_type, result),
-            )
+            let reason = tolerance_reason(call, declared_type, result);
+            (format!("returns {result}, but has the type {declared_type} here"), reason)
         }
     };
     let mut finding = call.finding(&ARGUMENT_TYPE, call.site.span, "called here", format!("'{}' {fault}", callee.name));
@@ -110,7 +105,8 @@ fn wrong_type(call: &ResolvedCall<'_, '_>, actual: &Expression, dummy: &Signatur
     if as_name(actual).is_some() && symbol.is_some_and(|symbol| !is_data(symbol)) {
         return None;
     }
-    let is_zero = matches!(&actual.kind, ExpressionKind::Literal(literal) if names.text(literal.text).chars().all(|character| "0.de+".contains(character)));
+    let is_zero_text = |text: &str| text.chars().all(|character| "0.de+".contains(character));
+    let is_zero = matches!(&actual.kind, ExpressionKind::Literal(literal) if is_zero_text(names.text(literal.text)));
     let is_array = symbol.is_some_and(|symbol| symbol.shape.is_some());
     let is_reinterpreted = actual_type.category != expected.category
         && (symbol.is_some() || actual_type.category == TypeCategory::Character);
@@ -158,10 +154,8 @@ fn scalar_for_array(call: &ResolvedCall<'_, '_>, actual: &Expression, dummy: &Si
     let passed_extent =
         || call.constant_value(call.site.arguments.get(dummy.extent_dummy?)?.expression()?)?.as_constant();
     let extent = dummy.extent.or_else(passed_extent).filter(|&extent| extent > 1)?;
-    call.file
-        .types
-        .expression_type(call.site.statement, actual)
-        .filter(|type_| type_.category != TypeCategory::Character)?;
+    let actual_type = call.file.types.expression_type(call.site.statement, actual);
+    actual_type.filter(|type_| type_.category != TypeCategory::Character)?;
     // Like an array element, these scalars may stand for the storage that follows them.
     let is_alone = |symbol: &Symbol| {
         symbol.is_scalar_variable() && !(symbol.is_dummy || symbol.in_common || symbol.is_equivalenced)

@@ -62,9 +62,9 @@ pub(super) fn finding(call: &ResolvedCall<'_, '_>, callee: &Signature) -> Option
         let passed_value = |variable| {
             let CallInput { dummy, is_presence, .. } = usage.inputs.iter().find(|input| input.variable == variable)?;
             let Some(actual) = actual(dummy)? else { return is_presence.then(|| constant(0)) };
-            let may_be_absent = call
-                .symbol(actual)
-                .is_some_and(|symbol| symbol.is_optional || symbol.is_pointer || symbol.is_allocatable);
+            let symbol = call.symbol(actual);
+            let may_be_absent =
+                symbol.is_some_and(|symbol| symbol.is_optional || symbol.is_pointer || symbol.is_allocatable);
             if *is_presence { (!may_be_absent).then(|| constant(1)) } else { call.constant_value(actual) }
         };
         let is_certain = solver.is_impossible(&[usage.avoid_condition.substitute(&passed_value)?]);
@@ -137,9 +137,8 @@ impl<'f, 't> OptionalBody<'f, 't> {
         let is_optional =
             |id, name| resolved.symbol_at(id, name).is_some_and(|symbol| resolved.symbol(symbol).is_optional);
         let mut dummies = tree.subprogram(procedure.id).into_iter().flat_map(|subprogram| &subprogram.dummies);
-        if !dummies
-            .any(|dummy| matches!(dummy, DummyArgument::Name(identifier) if is_optional(tree.units[procedure.id].last, identifier.name)))
-        {
+        let last = tree.units[procedure.id].last;
+        if !dummies.any(|dummy| matches!(dummy, DummyArgument::Name(name) if is_optional(last, name.name))) {
             return body;
         }
         for &id in procedure.statements().iter().filter(|&&id| !matches!(tree.statements[id].kind, declarative!())) {
@@ -153,9 +152,7 @@ impl<'f, 't> OptionalBody<'f, 't> {
                 }
                 body.references.push((id, name.name));
                 if !(limits::exceeds!(body.uses.len(), MAX_USES)
-                    || body
-                        .enclosing_branches(id, name)
-                        .any(|(condition, ..)| body.requires_presence(condition, name.name))
+                    || body.enclosing_branches(id, name).any(|(test, ..)| body.requires_presence(test, name.name))
                     || reference.as_name().is_some()
                         && references.iter().any(|call| body.may_omit(id, call, reference)))
                 {
@@ -190,16 +187,13 @@ impl<'f, 't> OptionalBody<'f, 't> {
         if let (SymbolKind::Intrinsic, Some(row)) = (&symbol.kind, intrinsics::procedure(names.text(callee))) {
             let dummy = argument.dummy_index(position, row.arguments.iter().map(|dummy| dummy.name), names);
             return matches!(row.name, "present" | "merge")
-                || dummy
-                    .and_then(|index| row.arguments.get(index))
-                    .is_none_or(|intrinsic_dummy| intrinsic_dummy.is_optional);
+                || dummy.and_then(|index| row.arguments.get(index)).is_none_or(|dummy| dummy.is_optional);
         }
         let dummy = symbol.kind.interface().and_then(|interface| interface.dummy_for(argument, position, names));
         // A procedure of the same file may be known to read its own optional scalar without a test.
         let is_needed = || {
-            let location = resolved
-                .symbol_at(id, callee)
-                .and_then(|callee_symbol| self.procedure.file.accesses().procedures.location(callee_symbol));
+            let procedures = &self.procedure.file.accesses().procedures;
+            let location = resolved.symbol_at(id, callee).and_then(|symbol| procedures.location(symbol));
             let is_read = |access: &DataAccess| access.callee_read.is_some() && access.subscripts.is_empty();
             let is_actual = |access: &&DataAccess| access.span.start == actual.parts[0].name.span.start;
             location.is_some_and(|location| location.unit_in_this_file().is_some())
@@ -238,8 +232,8 @@ impl<'f, 't> OptionalBody<'f, 't> {
     /// Returns the argument of a PRESENT test that is meant to protect a use, but does not.
     fn wrong_guard(&self, id: StatementId, name: Identifier) -> Option<Name> {
         let excludes = |operand: &Expression| {
-            let kind = &unparenthesised(operand).kind;
-            matches!(kind, ExpressionKind::Unary(UnaryOperator::Not, negated_operand) if self.requires_presence(negated_operand, name.name))
+            let ExpressionKind::Unary(UnaryOperator::Not, test) = &unparenthesised(operand).kind else { return false };
+            self.requires_presence(test, name.name)
         };
         let mut is_beside_test = false;
         walk_expressions(&self.tree.names, &self.tree.statements[id].kind, &mut |expression| {
@@ -251,11 +245,10 @@ impl<'f, 't> OptionalBody<'f, 't> {
             return Some(name.name);
         }
         let (condition, header, last) = self.enclosing_branches(id, name).next()?;
-        let other_references = self.references.iter().filter(|(statement, referenced_name)| {
-            (header..=last).contains(statement) && *referenced_name != name.name
-        });
+        let in_branch = self.references.iter().filter(|(statement, _)| (header..=last).contains(statement));
+        let others = in_branch.filter(|(_, other)| *other != name.name);
         self.tested_argument(as_reference(condition)?)
-            .filter(|_| last <= header + MAX_BRANCH_LENGTH && other_references.count() == 1)
+            .filter(|_| last <= header + MAX_BRANCH_LENGTH && others.count() == 1)
     }
 
     /// Tests whether the wrong guard of a use is evidently a slip: it is in the same expression, or repeats a test.
@@ -273,11 +266,7 @@ impl<'f, 't> OptionalBody<'f, 't> {
         };
         let access =
             unit.accesses_in(id..=id).iter().filter(is_certain).find(|access| access.span.start == name.span.start)?;
-        let tests = Vec::from_iter(
-            self.presence_tests
-                .iter()
-                .filter_map(|&(statement, tested_name)| (tested_name == name.name).then_some(statement)),
-        );
+        let tests = Vec::from_iter(self.presence_tests.iter().filter(|test| test.1 == name.name).map(|test| test.0));
         let is_asserted =
             tests.iter().any(|&test| test < id && matches!(tree.statements[test].kind, StatementKind::Call { .. }));
         if is_asserted
@@ -295,17 +284,14 @@ impl<'f, 't> OptionalBody<'f, 't> {
             (is_presence || is_value).then(|| CallInput { variable, dummy: name.to_owned(), is_presence })
         };
         let dummy = tree.names.text(name.name).to_owned();
-        let absent = |variable| {
-            input(variable)
-                .filter(|call_input| call_input.dummy == dummy && call_input.is_presence)
-                .map(|_| constant(0))
-        };
+        let absent =
+            |variable| input(variable).filter(|input| input.dummy == dummy && input.is_presence).map(|_| constant(0));
         // A branch that reacts to the absence with a call or a message may end the program.
         let may_stop = unit.possible_stops.iter().filter_map(|(statement, guard)| (*statement < id).then_some(guard));
         let handlers = may_stop.filter(|guard| guard.any_variable(&mut |variable| absent(variable).is_some()));
-        let path_condition = Condition::all(handlers.map(Condition::not).chain([unit.execution_condition(access)]))
+        let reach_condition = Condition::all(handlers.map(Condition::not).chain([unit.execution_condition(access)]))
             .substitute(&absent)?;
-        if path_condition == Condition::False {
+        if reach_condition == Condition::False {
             return None;
         }
         let earlier = self.procedure.statements().iter().take_while(|&&statement| statement < id);
@@ -314,35 +300,24 @@ impl<'f, 't> OptionalBody<'f, 't> {
         });
         let survived = stops.filter_map(|&stop| Some(unit.points(stop).last()?.guard.not()));
         // A caller that omits an array often passes zero as its length.
-        let bounds = unit
-            .loop_and_ancestors(access.innermost_loop)
-            .map(|loop_id| unit.loops[loop_id].counter.as_ref()?.bounds());
+        let bounds = unit.loop_and_ancestors(access.innermost_loop).map(|id| unit.loops[id].counter.as_ref()?.bounds());
         let is_empty =
             bounds.map(|range| range.and_then(|(low, high)| Condition::less(high, low)).unwrap_or(Condition::True));
         let is_skipped = if access.is_masked && !access.is_whole { Condition::True } else { access.guard.not() };
-        let avoided =
+        let avoid_condition =
             Condition::all(survived.chain([Condition::any(is_empty.chain([is_skipped]))])).substitute(&absent)?;
         let mut inputs = Vec::new();
-        [&path_condition, &avoided]
-            .iter()
-            .for_each(|condition| condition.for_each_variable(|variable| inputs.extend(input(variable))));
+        for condition in [&reach_condition, &avoid_condition] {
+            condition.for_each_variable(|variable| inputs.extend(input(variable)));
+        }
         let location = Location::from_span(&tree.source.texts, name.span);
-        Some(OptionalUse {
-            dummy,
-            location,
-            reach_condition: path_condition,
-            avoid_condition: avoided,
-            inputs,
-            is_tested: !tests.is_empty(),
-        })
+        Some(OptionalUse { dummy, location, reach_condition, avoid_condition, inputs, is_tested: !tests.is_empty() })
     }
 }
 
 /// Returns the operands of a chain of one logical operator, and nothing for any other expression.
 fn operands(expression: &Expression, operator: BinaryOperator) -> impl Iterator<Item = &Expression> {
     let chain = if let ExpressionKind::Binary(chain) = &unparenthesised(expression).kind { Some(chain) } else { None };
-    chain
-        .filter(|operations| operations.rest.iter().all(|link| link.0 == operator))
-        .into_iter()
-        .flat_map(|operations| operations.operands())
+    let chain = chain.filter(|chain| chain.rest.iter().all(|link| link.0 == operator));
+    chain.into_iter().flat_map(|chain| chain.operands())
 }

@@ -80,13 +80,10 @@ impl Signature {
             let StatementKind::Entry { name, dummies, suffix } = &tree.statements[id].kind else { return None };
             Some(new(name.name, dummies, suffix, Vec::new()))
         });
-        let subprogram = tree.subprogram(procedure.id).into_iter();
-        subprogram
-            .map(|subprogram| {
-                new(subprogram.name.name, &subprogram.dummies, &subprogram.suffix, unguarded_uses(procedure))
-            })
-            .chain(entries)
-            .collect()
+        let header = tree.subprogram(procedure.id);
+        let main =
+            header.map(|header| new(header.name.name, &header.dummies, &header.suffix, unguarded_uses(procedure)));
+        main.into_iter().chain(entries).collect()
     }
 
     pub(super) fn dummy_position(&self, name: &str) -> Option<usize> {
@@ -110,8 +107,7 @@ fn describe_dummies(
         dummy.type_ = types.symbol_type(symbol).filter(|_| matches!(symbol.kind, SymbolKind::Variable));
         dummy.is_array = symbol.shape.is_some();
         let bounds = symbol.shape.as_ref().and_then(|shape| shape.bounds.first());
-        dummy.extent = bounds
-            .and_then(|first_dimension| first_dimension.upper?.checked_sub(first_dimension.lower?)?.checked_add(1));
+        dummy.extent = bounds.and_then(|bounds| bounds.upper?.checked_sub(bounds.lower?)?.checked_add(1));
     }
     let (mut branch_end, count) = (None, if list.is_empty() { 0 } else { unit.last.index() });
     for id in (unit.first.index()..count).map(StatementId::new) {
@@ -167,12 +163,8 @@ impl ProgramSignatures {
         let mut by_name: FxHashMap<String, Vec<Signature>> = FxHashMap::default();
         for signature in files.iter().flat_map(|(_, file)| &file.0) {
             let definitions = by_name.entry(signature.name.clone()).or_default();
-            if !definitions
-                .iter()
-                .rev()
-                .take_while(|definition| definition.file == signature.file)
-                .any(|definition| definition == signature)
-            {
+            let mut in_same_file = definitions.iter().rev().take_while(|other| other.file == signature.file);
+            if !in_same_file.any(|other| other == signature) {
                 definitions.push(signature.clone());
             }
         }

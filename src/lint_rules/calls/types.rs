@@ -34,8 +34,8 @@ impl<'t> FileTypes<'t> {
         let lacks_text = tree.source.missing_includes.iter().any(|(_, name)| external_include(name).is_none());
         let is_incomplete =
             lacks_text && !tree.statements.iter().any(|statement| matches!(statement.kind, StatementKind::Implicit(_)));
-        let unstated = if has_unknown || lacks_text { TypeKind::Unknown } else { TypeKind::Default };
-        FileTypes { tree, resolved, unstated_kind: unstated, is_incomplete }
+        let unstated_kind = if has_unknown || lacks_text { TypeKind::Unknown } else { TypeKind::Default };
+        FileTypes { tree, resolved, unstated_kind, is_incomplete }
     }
 
     /// Returns the type of a variable or of the result of a function.

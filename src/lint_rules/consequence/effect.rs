@@ -173,19 +173,13 @@ impl<'a, 't> ValueTrace<'a, 't> {
     fn is_message(&self, id: StatementId, output: &InputOutput) -> bool {
         let tree = self.tree;
         let control = |position: usize, keyword: &str| {
-            let is_named = |specifier: &&IoControl| {
-                specifier.keyword.is_some_and(|identifier| tree.names.text(identifier.name) == keyword)
-            };
-            let positional = output.control.get(position).filter(|specifier| specifier.keyword.is_none());
+            let is_named = |item: &&IoControl| item.keyword.is_some_and(|key| tree.names.text(key.name) == keyword);
+            let positional = output.control.get(position).filter(|item| item.keyword.is_none());
             positional.or_else(|| output.control.iter().find(is_named))?.value.as_ref()
         };
         let resolved = self.file.procedures.resolved;
-        let is_string = |name| {
-            resolved
-                .symbol_at(id, name)
-                .and_then(|symbol| resolved.symbol(symbol).type_)
-                .is_some_and(|type_| type_.is_character())
-        };
+        let type_of = |name| resolved.symbol(resolved.symbol_at(id, name)?).type_;
+        let is_string = |name| type_of(name).is_some_and(|type_| type_.is_character());
         let is_log = |unit: &Expression| {
             as_name(unit).is_some_and(|name| has_word(tree.names.text(name), LOG_WORDS) && !is_string(name))
                 || resolved.integer_constant(tree, id, unit) == Some(ERROR_UNIT)

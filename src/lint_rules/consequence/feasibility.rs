@@ -44,8 +44,8 @@ struct UnitPaths {
 
 impl<'a, 't> Feasibility<'a, 't> {
     pub(super) fn new(project: &'a Project, file: &'a FileAccesses<'t>) -> Self {
-        let units = file.procedures.tree.units.iter().map(|_| OnceCell::new()).collect();
-        Feasibility { project, file, initial_values: OnceCell::new(), unit_paths: units }
+        let unit_paths = file.procedures.tree.units.iter().map(|_| OnceCell::new()).collect();
+        Feasibility { project, file, initial_values: OnceCell::new(), unit_paths }
     }
 
     /// Tests whether it is certain that no execution reaches a site.
@@ -86,8 +86,8 @@ impl<'a, 't> Feasibility<'a, 't> {
         };
         let probes = Vec::from_iter(statements.iter().filter_map(probe));
         let (unit, terms) = self.file.unit_with_values(id, &probes);
-        let assigned = probes.iter().zip(terms).filter_map(|(probe, term)| Some((probe.0, term?))).collect();
-        Some(UnitPaths { unit_id: id, unit, assigned_values: assigned })
+        let assigned_values = probes.iter().zip(terms).filter_map(|(probe, term)| Some((probe.0, term?))).collect();
+        Some(UnitPaths { unit_id: id, unit, assigned_values })
     }
 
     /// Returns the facts about the variables of a condition. `copies` counts the assignments that have been used.
@@ -166,9 +166,8 @@ fn fixed_flag(tree: &Tree, name: &str, (statement, value): (StatementId, &Expres
 impl UnitPaths {
     /// Returns the condition that the counters of a loop and of the loops around it are in their ranges.
     fn loop_ranges(&self, innermost: Option<AccessLoopId>) -> Condition {
-        Condition::all(
-            self.unit.loop_and_ancestors(innermost).filter_map(|id| self.unit.loops[id].counter.as_ref()?.range()),
-        )
+        let loops = self.unit.loop_and_ancestors(innermost);
+        Condition::all(loops.filter_map(|id| self.unit.loops[id].counter.as_ref()?.range()))
     }
 
     /// Returns the condition that no array of a statement is declared with a negative extent. A loop such as
@@ -195,12 +194,8 @@ impl UnitPaths {
             let is_fixed = matches!(self.unit.value_info(original).origin, ValueOrigin::Entry(_));
             (!is_fixed).then(|| variable_term((0..copy).fold(original, |version, _| self.unit.twin(version))))
         };
-        let mut counters = self
-            .unit
-            .loops
-            .iter()
-            .filter(|do_loop| do_loop.header == write.statement)
-            .flat_map(|do_loop| &do_loop.counter);
+        let loops = self.unit.loops.iter().filter(|do_loop| do_loop.header == write.statement);
+        let mut counters = loops.flat_map(|do_loop| &do_loop.counter);
         let counter = counters.find(|counter| counter.symbol == write.variable.symbol);
         let stored = counter.map(|counter| &counter.first).or_else(|| self.assigned_values.get(&write.statement))?;
         let (value, stored) = (variable_term(variable), substitute(stored, &rename)?);

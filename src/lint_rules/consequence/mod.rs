@@ -103,11 +103,11 @@ impl Consequences<'_, '_> {
         }
         let mut trace = ValueTrace::new(self.file.accesses(), unit, self.is_infeasible);
         if finding.rule.harm == Harm::Variable {
-            let Some(faulty_access) = self.blamed_access(finding, unit) else { return unreachable(unit) };
-            if self.other_readers(unit, faulty_access).any(|reader| unreachable(reader).is_none()) {
+            let Some(blamed) = self.blamed_access(finding, unit) else { return unreachable(unit) };
+            if self.other_readers(unit, blamed).any(|reader| unreachable(reader).is_none()) {
                 return None;
             }
-            return unreachable(unit).or_else(|| trace.trace_variable(&self.similar_accesses(unit, faulty_access)));
+            return unreachable(unit).or_else(|| trace.trace_variable(&self.similar_accesses(unit, blamed)));
         }
         // The labels after a fault may show further places that have it, or a twin that may be the wrong one.
         let marks = finding.marks.iter().filter(|mark| mark.is_primary || mark.location.start > finding.location.end);
@@ -126,27 +126,22 @@ impl Consequences<'_, '_> {
 
     /// Tests whether a statement that reads a missing element also writes an element, or uses one as a subscript.
     fn may_access_wrong_memory(&self, unit: UnitId, id: StatementId) -> bool {
-        let accesses = self.file.accesses().unit(unit);
-        accesses
-            .accesses_in(id..=id)
-            .iter()
-            .any(|access| !access.is_whole && (access.kind.may_write() || accesses.is_subscript(access)))
+        let unit = self.file.accesses().unit(unit);
+        let mut accesses = unit.accesses_in(id..=id).iter();
+        accesses.any(|access| !access.is_whole && (access.kind.may_write() || unit.is_subscript(access)))
     }
 
     /// Tests whether a feasible access lies between a blamed one and the next ALLOCATE of its variable.
-    fn is_used_unallocated(&self, unit: UnitId, faulty_access: &DataAccess) -> bool {
-        let mut accesses = self
-            .accesses_from(unit, faulty_access)
-            .into_iter()
-            .take_while(|access| access.kind != AccessKind::Allocate);
+    fn is_used_unallocated(&self, unit: UnitId, blamed: &DataAccess) -> bool {
+        let later = self.accesses_from(unit, blamed).into_iter();
+        let mut accesses = later.take_while(|access| access.kind != AccessKind::Allocate);
         accesses.any(|access| !(self.is_infeasible)(&FaultSite::from_access(self.file.tree(), access)))
     }
 
     /// Returns the accesses to the variable of a blamed access, from its statement on.
-    fn accesses_from(&self, unit: UnitId, faulty_access: &DataAccess) -> Vec<&DataAccess> {
-        let is_later = |access: &&DataAccess| {
-            access.variable.symbol == faulty_access.variable.symbol && access.statement >= faulty_access.statement
-        };
+    fn accesses_from(&self, unit: UnitId, blamed: &DataAccess) -> Vec<&DataAccess> {
+        let (symbol, first) = (blamed.variable.symbol, blamed.statement);
+        let is_later = |access: &&DataAccess| access.variable.symbol == symbol && access.statement >= first;
         self.file.accesses().unit(unit).accesses.iter().filter(is_later).collect()
     }
 
@@ -159,24 +154,22 @@ impl Consequences<'_, '_> {
     }
 
     /// Returns the other procedures that read the variable of a blamed read.
-    fn other_readers(&self, unit: UnitId, faulty_access: &DataAccess) -> impl Iterator<Item = UnitId> {
-        let (file, symbol) = (self.file.accesses(), faulty_access.variable.symbol);
-        let candidates = match faulty_access.kind.may_read() {
+    fn other_readers(&self, unit: UnitId, blamed: &DataAccess) -> impl Iterator<Item = UnitId> {
+        let (file, symbol) = (self.file.accesses(), blamed.variable.symbol);
+        let candidates = match blamed.kind.may_read() {
             true if file.procedures.is_local(unit, self.file.names().symbol(symbol)) => file.contained(unit).to_vec(),
             true => self.file.tree().executable_units(),
             false => Vec::new(),
         };
         let is_read = move |access: &DataAccess| access.variable.symbol == symbol && access.kind.may_read();
-        candidates
-            .into_iter()
-            .filter(move |&candidate| candidate != unit && file.unit(candidate).accesses.iter().any(is_read))
+        candidates.into_iter().filter(move |&other| other != unit && file.unit(other).accesses.iter().any(is_read))
     }
 
     /// Returns the accesses that may have the same fault as a blamed one: all later writes for a write, and otherwise
     /// the other uses until the variable is certainly defined.
-    fn similar_accesses(&self, unit: UnitId, faulty_access: &DataAccess) -> Vec<&DataAccess> {
-        let later_accesses = self.accesses_from(unit, faulty_access).into_iter();
-        if faulty_access.kind.may_write() {
+    fn similar_accesses(&self, unit: UnitId, blamed: &DataAccess) -> Vec<&DataAccess> {
+        let later_accesses = self.accesses_from(unit, blamed).into_iter();
+        if blamed.kind.may_write() {
             return later_accesses.filter(|access| access.kind.may_write()).collect();
         }
         let defines = |access: &DataAccess| {

@@ -23,12 +23,8 @@ pub(super) fn integer_flow(file: &FileProcedures<'_>, unit: UnitId, mentions: &M
         let (position, variable) = (mention.position, effects.variables.intern(mention.symbol, Vec::new()));
         effects.uses.push(Use { position, variable, is_data_flow: false });
         if mention.access != Access::Argument && may_define_argument(file, statements[position.index()], mention) {
-            effects.definitions.push(Definition {
-                position,
-                variable,
-                kind: DefinitionKind::FunctionArgument,
-                kills: false,
-            });
+            let kind = DefinitionKind::FunctionArgument;
+            effects.definitions.push(Definition { position, variable, kind, kills: false });
         }
     }
     effects.sort();

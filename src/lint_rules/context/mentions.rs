@@ -95,16 +95,9 @@ impl<'t> Mentions<'t> {
             {
                 continue;
             }
-            let (context, references, indices) = (MentionContext::Value, Vec::new(), Vec::new());
-            let mut collector = MentionCollector {
-                tree,
-                resolved,
-                id,
-                position,
-                context,
-                mentions: references,
-                index_variables: indices,
-            };
+            let (context, index_variables) = (MentionContext::Value, Vec::new());
+            let mut collector =
+                MentionCollector { tree, resolved, id, position, context, mentions: Vec::new(), index_variables };
             walk_statement(&mut collector, kind);
             let is_index = |name: Identifier| collector.index_variables.contains(&name.name);
             for mention in
@@ -130,7 +123,6 @@ impl<'t> Mentions<'t> {
         &self.all
     }
 
-    /// Returns the references of one statement.
     pub fn in_statement(&self, position: FlowPosition) -> &[Mention<'t>] {
         let first = self.all.partition_point(|mention| mention.position < position);
         &self.all[first..self.all.partition_point(|mention| mention.position <= position)]

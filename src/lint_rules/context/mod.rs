@@ -35,12 +35,8 @@ struct ProcedureFacts<'t> {
 impl<'t> FileContext<'t> {
     /// Creates the context of a file. Nothing is parsed or analysed yet.
     pub fn new(view: &'t FileView<'t>) -> Self {
-        FileContext {
-            view,
-            accesses: OnceCell::new(),
-            accesses_in_any_build: OnceCell::new(),
-            procedures: OnceCell::new(),
-        }
+        let (accesses, accesses_in_any_build, procedures) = Default::default();
+        FileContext { view, accesses, accesses_in_any_build, procedures }
     }
 
     pub fn tree(&self) -> &'t Tree {

@@ -73,7 +73,7 @@ impl Family for Formats {
         }));
         let constants = LazyCell::new(|| InitialValues::new(tree, names));
         let texts = RefCell::new(FxHashMap::default());
-        let constant_value = |id, name| {
+        let value_of = |id, name| {
             let is_constant = |&symbol: &SymbolId| matches!(names.symbol(symbol).kind, SymbolKind::Parameter(_));
             let symbol = names.symbol_at(id, name).filter(is_constant)?;
             texts.borrow_mut().entry(symbol).or_insert_with(|| declared_text(file, &constants, symbol)).clone()
@@ -90,7 +90,7 @@ impl Family for Formats {
                 let &(text, span) = labelled.get(&(tree.unit_of[id], label?))?;
                 (format!("({})", tree.names.text(text)), span)
             } else {
-                (constant_text(tree, format, &|name| constant_value(id, name))?, format.span)
+                (constant_text(tree, format, &|name| value_of(id, name))?, format.span)
             };
             let (format, context) =
                 (FormatSpecification::parse(&text)?, ExpressionContext { tree, resolved: names, statement: id });
@@ -109,11 +109,8 @@ impl Family for Formats {
             finding.add_subject(&quoted);
             if mismatch(false).is_ok() {
                 let is_logical = letter == Some(b'l');
-                finding.lower_severity(if is_logical {
-                    FormatReason::IntegerAsLogical
-                } else {
-                    FormatReason::TextInNumber
-                });
+                let reason = if is_logical { FormatReason::IntegerAsLogical } else { FormatReason::TextInNumber };
+                finding.lower_severity(reason);
             }
             Some(finding)
         };
@@ -143,16 +140,12 @@ fn declared_text(file: &FileContext<'_>, initial_values: &InitialValues<'_>, sym
     constant_text(view.tree(), value, &|_| None)
 }
 
-/// Returns the value of a concatenation of character literals and of names whose values `constant_value` knows.
-fn constant_text(
-    tree: &Tree,
-    expression: &Expression,
-    constant_value: &dyn Fn(Name) -> Option<String>,
-) -> Option<String> {
+/// Returns the value of a concatenation of character literals and of names whose values `value_of` knows.
+fn constant_text(tree: &Tree, expression: &Expression, value_of: &dyn Fn(Name) -> Option<String>) -> Option<String> {
     if let ExpressionKind::Binary(operations) = &expression.kind {
-        return operations.operands().map(|operand| constant_text(tree, operand, constant_value)).collect();
+        return operations.operands().map(|operand| constant_text(tree, operand, value_of)).collect();
     }
-    let ExpressionKind::Literal(literal) = &expression.kind else { return constant_value(as_name(expression)?) };
+    let ExpressionKind::Literal(literal) = &expression.kind else { return value_of(as_name(expression)?) };
     camfort_syntax::string_contents(tree.names.text(literal.text))
 }
 
@@ -201,10 +194,9 @@ impl<'t> FormatControl<'t> {
             let (type_, size) =
                 (self.context.type_of(item).map(|type_| type_.category), items::size(self.context, item));
             // An item of unknown type may be a structure with any number of values.
-            let count = type_
-                .zip(size)
-                .and_then(|(item_type, size)| size.checked_mul(1 + i64::from(item_type == TypeCategory::Complex)));
-            self.repeat(count, positions, &|control, from| control.transfer_value(item, type_, &from))
+            let values_per_element = type_.map(|type_| 1 + i64::from(type_ == TypeCategory::Complex));
+            let count = values_per_element.and_then(|values| size?.checked_mul(values));
+            self.repeat(count, positions, &|control, from| control.edit_value(item, type_, &from))
         })
     }
 
@@ -230,19 +222,14 @@ impl<'t> FormatControl<'t> {
     }
 
     /// Transfers one value of an item.
-    fn transfer_value(
-        &self,
-        item: &'t Expression,
-        type_: Option<TypeCategory>,
-        from: &NextDescriptors,
-    ) -> Progress<'t> {
+    fn edit_value(&self, item: &'t Expression, type_: Option<TypeCategory>, from: &NextDescriptors) -> Progress<'t> {
         let is_tolerated = |letter| letter == b'a' || letter == b'l' && type_ == Some(TypeCategory::Integer);
         let accepts =
             |&letter: &u8| type_.is_none_or(|type_| can_edit(letter, type_)) || !self.is_strict && is_tolerated(letter);
         let accepting_positions = from.iter().filter(|&&position| self.letters.get(position).is_some_and(accepts));
-        let next: NextDescriptors = accepting_positions
-            .map(|position| if position + 1 < self.letters.len() { position + 1 } else { self.reversion })
-            .collect();
+        let successor =
+            |&position: &usize| if position + 1 < self.letters.len() { position + 1 } else { self.reversion };
+        let next: NextDescriptors = accepting_positions.map(successor).collect();
         match type_.zip(from.last()).filter(|_| next.is_empty()) {
             Some((type_, &position)) => Err(Mismatch { item, type_, letter: self.letters.get(position).copied() }),
             None => Ok(next),

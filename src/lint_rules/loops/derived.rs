@@ -7,7 +7,6 @@ use std::collections::BTreeMap;
 
 use camfort_diagnostics::Finding;
 use camfort_semantics::flow::FlowPosition;
-use camfort_syntax::visit::Access;
 use rustc_hash::FxHashSet;
 
 use super::file::SuspectToken;
@@ -16,7 +15,7 @@ use super::reasons::LoopReason;
 use super::rules::STALE_LOOP_VARIABLE;
 use super::stale::{MAX_DEFINITIONS, cite_other_reads, only_printed_reason, subscript_offset, subscript_site};
 use super::unit::{CountedLoop, LoopUnit, reference_span};
-use crate::context::{Mention, MentionContext};
+use crate::context::Mention;
 
 /// An assignment that computes an integer from the counter in every iteration of a loop.
 struct Derivation<'u, 't> {
@@ -60,7 +59,8 @@ fn derivations<'u, 't>(unit: &'u LoopUnit<'_, 't>) -> Derivations<'u, 't> {
                 && operands.iter().all(|mention| mention.symbol != target.symbol)
                 && let Some(operand) = operands.iter().find(|mention| varying.contains(&mention.symbol))
             {
-                let is_from_table = matches!(operand.context, MentionContext::Subscript(site) if reference_span(site.array) == value.span);
+                let is_from_table =
+                    subscript_site(operand).is_some_and(|site| reference_span(site.array) == value.span);
                 varying.insert(target.symbol);
                 derivations.insert(position, Derivation { target, source_loop: source, is_from_table });
             }
@@ -73,8 +73,7 @@ fn derivations<'u, 't>(unit: &'u LoopUnit<'_, 't>) -> Derivations<'u, 't> {
 fn stale_origin(unit: &LoopUnit<'_, '_>, derivations: &Derivations<'_, '_>, index: usize) -> Option<FlowPosition> {
     let (flow, position) = (unit.flow, unit.flow.effects.uses[index].position);
     let reaching = flow.reaching_at_most(index, MAX_DEFINITIONS)?;
-    let origins =
-        reaching.iter().map(|reaching_definition| flow.effects.definitions[reaching_definition.definition].position);
+    let origins = reaching.iter().map(|reached| flow.effects.definitions[reached.definition].position);
     let last = origins.clone().filter(|&origin| origin < position).max()?;
     let Derivation { target, source_loop: source, is_from_table } = derivations.get(&last)?;
     let is_finished = |origin| {
@@ -88,11 +87,7 @@ fn stale_origin(unit: &LoopUnit<'_, '_>, derivations: &Derivations<'_, '_>, inde
             .clone()
             .all(|origin| is_finished(origin) || unit.loop_at(origin).is_some() || is_in_new_loop && origin < last)
         && !unit.is_active_counter(position, name)
-        && unit
-            .mentions
-            .in_statement(position)
-            .iter()
-            .all(|mention| mention.symbol != target.symbol || mention.access != Access::Input)
+        && !unit.is_input(position, target.symbol)
         && !unit.file.hidden_text.may_hide(name, flow.statements[last], flow.statements[position]);
     is_stale.then_some(last)
 }

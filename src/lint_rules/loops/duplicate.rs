@@ -59,20 +59,17 @@ enum DuplicateKind {
 /// Returns the L005 findings on the duplicates of a whole file.
 pub(super) fn findings(file: &LoopFile<'_>, mut duplicates: Vec<Duplicate<'_>>) -> Vec<Finding> {
     for kind in [DuplicateKind::Sum, DuplicateKind::Quotient, DuplicateKind::Extremum] {
-        let similar_duplicates: Vec<_> = duplicates.iter_mut().filter(|duplicate| duplicate.kind == kind).collect();
-        if similar_duplicates.len() >= MIN_CONVENTION {
+        let similar: Vec<_> = duplicates.iter_mut().filter(|duplicate| duplicate.kind == kind).collect();
+        if similar.len() >= MIN_CONVENTION {
             let unit = |duplicate: &Duplicate<'_>| file.tree.unit_of[duplicate.statement];
-            let is_widespread =
-                similar_duplicates.iter().any(|duplicate| unit(duplicate) != unit(similar_duplicates[0]));
-            let excused =
-                similar_duplicates.into_iter().filter(|duplicate| is_widespread || duplicate.may_be_special_case);
+            let is_widespread = similar.iter().any(|duplicate| unit(duplicate) != unit(similar[0]));
+            let excused = similar.into_iter().filter(|duplicate| is_widespread || duplicate.may_be_special_case);
             excused.for_each(|duplicate| duplicate.add_doubt(LoopReason::FileConvention));
         }
     }
     duplicates.iter().map(|duplicate| finding(file, duplicate)).collect()
 }
 
-/// Returns the operations of a unit that have the same operand twice.
 pub(super) fn duplicates<'t>(unit: &LoopUnit<'_, 't>) -> Vec<Duplicate<'t>> {
     let file = unit.file;
     let mut duplicates = Vec::new();
@@ -84,10 +81,8 @@ pub(super) fn duplicates<'t>(unit: &LoopUnit<'_, 't>) -> Vec<Duplicate<'t>> {
         duplicates.extend(search.find_in_branches());
     }
     // The diagonal of a symmetric tensor and a one-sided boundary formula double a term in several adjacent statements.
-    let mut sums: Vec<&mut Duplicate<'_>> = duplicates
-        .iter_mut()
-        .filter(|duplicate| duplicate.kind == DuplicateKind::Sum && duplicate.may_be_special_case)
-        .collect();
+    let sums = duplicates.iter_mut().filter(|duplicate| duplicate.kind == DuplicateKind::Sum);
+    let mut sums: Vec<_> = sums.filter(|sum| sum.may_be_special_case).collect();
     for index in 1..sums.len() {
         if sums[index].statement <= sums[index - 1].statement + PATTERN_DISTANCE {
             sums[index].add_doubt(LoopReason::NearbySums);
@@ -95,11 +90,11 @@ pub(super) fn duplicates<'t>(unit: &LoopUnit<'_, 't>) -> Vec<Duplicate<'t>> {
         }
     }
     // A general formula that is written out for a special case, such as equal spacing, has many trivial operations.
-    for statement_duplicates in duplicates.chunk_by_mut(|previous, next| previous.statement == next.statement) {
+    for group in duplicates.chunk_by_mut(|previous, next| previous.statement == next.statement) {
         let is_trivial = |duplicate: &&mut Duplicate<'_>| {
             matches!(duplicate.kind, DuplicateKind::Difference | DuplicateKind::Quotient)
         };
-        let trivial: Vec<_> = statement_duplicates.iter_mut().filter(is_trivial).collect();
+        let trivial: Vec<_> = group.iter_mut().filter(is_trivial).collect();
         if trivial.len() > 2 {
             trivial.into_iter().for_each(|duplicate| duplicate.add_doubt(LoopReason::ManyTrivialOperations));
         }
@@ -134,20 +129,13 @@ struct DuplicateSearch<'f, 't> {
 }
 
 impl<'t> DuplicateSearch<'_, 't> {
-    fn duplicate(&self, pair: [&'t Expression; 2], kind: DuplicateKind, reason: Option<LoopReason>) -> Duplicate<'t> {
+    fn duplicate(&self, pair: [&'t Expression; 2], kind: DuplicateKind, doubt: Option<LoopReason>) -> Duplicate<'t> {
         let is_counter = |index: &Option<ShiftedExpression>| {
             index.and_then(|index| index.name).is_some_and(|name| self.unit.is_active_counter(self.position, name))
         };
         let is_interior = self.is_element(pair[1]) && subscripts_of(pair[1]).iter().all(is_counter);
-        let may_be_special = !is_interior || self.has_off_diagonal();
-        Duplicate {
-            statement: self.statement,
-            first: pair[0],
-            second: pair[1],
-            kind,
-            doubt: reason,
-            may_be_special_case: may_be_special,
-        }
+        let may_be_special_case = !is_interior || self.has_off_diagonal();
+        Duplicate { statement: self.statement, first: pair[0], second: pair[1], kind, doubt, may_be_special_case }
     }
 
     /// Tests whether a nearby statement has a sum of two arrays at one point, such as `(dudy(i) + dvdx(i))`.
@@ -177,7 +165,7 @@ impl<'t> DuplicateSearch<'_, 't> {
         let ExpressionKind::Binary(operations) = &expression.kind else { return None };
         let (operator, second) = operations.rest.first()?;
         let is_pair = operations.rest.len() == 1;
-        let pair = || self.repeated_operands(operations.operands()).map(|_| [&operations.first, second]);
+        let pair = || self.find_repeat(operations.operands()).map(|_| [&operations.first, second]);
         match operator {
             BinaryOperator::Add | BinaryOperator::Subtract => self.find_in_sum(expression),
             BinaryOperator::And | BinaryOperator::Or => self.find_in_logical(operations),
@@ -208,10 +196,7 @@ impl<'t> DuplicateSearch<'_, 't> {
     }
 
     /// Returns the first two operands that are written identically and are not constant, with their indices.
-    fn repeated_operands(
-        &self,
-        operands: impl Iterator<Item = &'t Expression>,
-    ) -> Option<[(usize, &'t Expression); 2]> {
+    fn find_repeat(&self, operands: impl Iterator<Item = &'t Expression>) -> Option<[(usize, &'t Expression); 2]> {
         let mut seen = FxHashMap::default();
         operands.enumerate().find_map(|second| {
             let first = seen.insert(form(second.1), second)?;
@@ -253,20 +238,19 @@ impl<'t> DuplicateSearch<'_, 't> {
 
     fn find_in_extremum(&self, reference: &'t Reference) -> Option<Duplicate<'t>> {
         let arguments = self.file.extremum_arguments(self.statement, reference);
-        let [(_, first), (_, second)] = self.repeated_operands(arguments.into_iter())?;
+        let [(_, first), (_, second)] = self.find_repeat(arguments.into_iter())?;
         Some(self.duplicate([first, second], DuplicateKind::Extremum, None))
     }
 
-    /// Finds repeated operands in a logical operation.
     fn find_in_logical(&self, operations: &'t Operations) -> Option<Duplicate<'t>> {
-        let [(before, first), (after, second)] = self.repeated_operands(operations.operands())?;
+        let [(before, first), (after, second)] = self.find_repeat(operations.operands())?;
         let reason = (after > before + 1 && operations.rest.len() >= 4).then_some(LoopReason::LongCondition);
         Some(self.duplicate([first, second], DuplicateKind::Logical, reason))
     }
 
     fn find_in_sum(&self, sum: &'t Expression) -> Option<Duplicate<'t>> {
         let terms = terms(sum);
-        let [(before, first), (after, second)] = self.repeated_operands(terms.iter().map(|&(_, term)| term))?;
+        let [(before, first), (after, second)] = self.find_repeat(terms.iter().map(|&(_, term)| term))?;
         let pair = [first, second];
         if terms[before].0 != terms[after].0 {
             if terms.len() == 2 && (self.is_test_for_nan(sum, second) || self.is_centre_of_table(second)) {
@@ -405,7 +389,7 @@ impl<'t> DuplicateSearch<'_, 't> {
             };
             Some(condition).filter(|_| !tree.is_from_macro(header))
         });
-        let [(earlier, first), (index, second)] = self.repeated_operands(conditions)?;
+        let [(earlier, first), (index, second)] = self.find_repeat(conditions)?;
         let body = |branch: usize| {
             let end = construct.headers.get(branch + 1).copied().or(construct.end).unwrap_or(construct.headers[branch]);
             let statements = tree.statements.iter().take(end.index()).skip(construct.headers[branch].index() + 1);
@@ -416,10 +400,8 @@ impl<'t> DuplicateSearch<'_, 't> {
         } else {
             self.file.leaves_conditional(first.span, second.span).then_some(LoopReason::SeparateConditionals)
         };
-        Some(Duplicate {
-            statement: construct.headers[index],
-            ..self.duplicate([first, second], DuplicateKind::Branch, reason)
-        })
+        let statement = construct.headers[index];
+        Some(Duplicate { statement, ..self.duplicate([first, second], DuplicateKind::Branch, reason) })
     }
 }
 

@@ -67,7 +67,6 @@ impl<'t> LoopFile<'t> {
         }
     }
 
-    /// Returns the source text of a part of a statement on one line.
     pub(super) fn text(&self, id: StatementId, span: Span) -> String {
         self.tree.excerpt(id, span)
     }
@@ -77,7 +76,6 @@ impl<'t> LoopFile<'t> {
         self.tree.source.conditionals.iter().any(|lines| lines.encloses(first) && !lines.encloses(second))
     }
 
-    /// Returns the context for looking up the names in a statement.
     pub(super) fn context(&self, statement: StatementId) -> ExpressionContext<'t> {
         ExpressionContext { tree: self.tree, resolved: self.resolved, statement }
     }
@@ -107,7 +105,6 @@ impl<'t> LoopFile<'t> {
         finding
     }
 
-    /// Adds a label to a finding at source code that supports the finding.
     pub(super) fn add_evidence(&self, finding: &mut Finding, span: Span, label: impl Into<String>) {
         finding.cite(self.location(span), label);
     }
@@ -145,10 +142,8 @@ fn written_bounds(tree: &Tree, resolved: &Resolved) -> FxHashMap<ArrayKey, Vec<O
             let Some(symbol) = symbol(entity.name.name) else { continue };
             let array = resolved.symbol(symbol);
             let range = |(index, dimension)| declared_range(dimension).filter(|_| !array.is_placeholder_bound(index));
-            record(
-                ArrayKey { symbol, components: Vec::new() },
-                shape.dimensions.iter().enumerate().map(range).collect(),
-            );
+            let bounds = shape.dimensions.iter().enumerate().map(range).collect();
+            record(ArrayKey { symbol, components: Vec::new() }, bounds);
         }
         let StatementKind::Allocate { objects, .. } = statement.kind.executed_statement() else { continue };
         for parts in objects.iter().map(|object| &object.parts) {
@@ -169,10 +164,8 @@ fn declared_range(dimension: &DimensionSpec) -> Option<WrittenRange> {
 
 fn allocated_range(dimension: &Argument) -> Option<WrittenRange> {
     if let ArgumentValue::Section(section) = &dimension.value {
-        return Some((
-            ShiftedExpression::new(section.lower.as_ref()?),
-            ShiftedExpression::new(section.upper.as_ref()?),
-        ));
+        let (lower, upper) = (section.lower.as_ref()?, section.upper.as_ref()?);
+        return Some((ShiftedExpression::new(lower), ShiftedExpression::new(upper)));
     }
     Some((ShiftedExpression::literal(1), ShiftedExpression::new(dimension.expression()?)))
 }

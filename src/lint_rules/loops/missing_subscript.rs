@@ -40,7 +40,6 @@ struct LoopStore<'u, 't> {
     rank: usize,
 }
 
-/// Returns the L002 and L003 findings of a unit.
 pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
     let assigned = unit.mentions.all().iter().filter(|mention| mention.access == Access::Assigned);
     let stores = assigned.filter_map(|mention| LoopStore::new(unit, mention));
@@ -95,20 +94,12 @@ impl<'u, 't> LoopStore<'u, 't> {
 
     /// Returns the references in the subscripts on the left side of the assignment.
     fn target_mentions(&self) -> impl Iterator<Item = &Mention<'t>> {
-        let span = reference_span(self.target);
-        let mentions = self.unit.mentions.in_statement(self.position).iter();
-        mentions.filter(move |mention| {
-            mention.access != Access::Assigned && span.encloses(reference_span(mention.reference))
-        })
+        let mentions = self.unit.mentions_in(self.position, reference_span(self.target));
+        mentions.filter(|mention| mention.access != Access::Assigned)
     }
 
-    /// Returns the references on the right side of the assignment.
     fn value_mentions(&self) -> impl Iterator<Item = &Mention<'t>> {
-        self.unit
-            .mentions
-            .in_statement(self.position)
-            .iter()
-            .filter(|mention| self.value.span.encloses(reference_span(mention.reference)))
+        self.unit.mentions_in(self.position, self.value.span)
     }
 
     /// Tests whether a reference has the same values in every iteration of a loop. The variable of an inner loop counts
@@ -142,9 +133,9 @@ impl<'u, 't> LoopStore<'u, 't> {
     /// Returns the other references to the target array in a loop; `None` if there are too many.
     fn other_references(&self, do_loop: &CountedLoop<'_>) -> Option<Vec<&Mention<'t>>> {
         let mentions = self.unit.mentions.references_within(&self.array, self.unit.body(do_loop.id));
-        let other_mentions: Vec<_> =
+        let others: Vec<_> =
             mentions.filter(|mention| !std::ptr::eq(mention.reference, self.target)).take(MAX_REFERENCES).collect();
-        (!limits::reached!(MAX_REFERENCES, other_mentions.len() == MAX_REFERENCES)).then_some(other_mentions)
+        (!limits::reached!(MAX_REFERENCES, others.len() == MAX_REFERENCES)).then_some(others)
     }
 
     /// Tests whether a procedure that a loop calls may read the target.
@@ -157,12 +148,10 @@ impl<'u, 't> LoopStore<'u, 't> {
     /// Returns the positions of the statements inside a loop whose conditions guard the assignment.
     fn guards(&self, do_loop: &CountedLoop<'_>) -> Vec<FlowPosition> {
         let tree = self.unit.file.tree;
-        let enclosing_constructs = std::iter::successors(tree.construct_of[self.id], |&id| tree.constructs[id].parent);
-        let inner_constructs = enclosing_constructs
-            .map(|id| &tree.constructs[id])
-            .take_while(|construct| construct.headers.first() != Some(&do_loop.header));
-        let branches =
-            inner_constructs.filter(|construct| !matches!(construct.kind, ConstructKind::Do | ConstructKind::Block));
+        let enclosing = std::iter::successors(tree.construct_of[self.id], |&id| tree.constructs[id].parent);
+        let constructs = enclosing.map(|id| &tree.constructs[id]);
+        let inner = constructs.take_while(|construct| construct.headers.first() != Some(&do_loop.header));
+        let branches = inner.filter(|construct| !matches!(construct.kind, ConstructKind::Do | ConstructKind::Block));
         let headers = branches.filter_map(|construct| self.unit.flow.position(*construct.headers.first()?));
         headers.chain(tree.statements[self.id].kind.action().map(|_| self.position)).collect()
     }
@@ -202,10 +191,9 @@ impl<'u, 't> LoopStore<'u, 't> {
                 | PartClass::Constant => false,
             })
         };
-        if self
-            .value_mentions()
-            .any(|mention| file.resolved.unknown_reason(file.tree, self.id, mention.reference).is_some())
-        {
+        let unknown_reason =
+            |mention: &Mention<'_>| file.resolved.unknown_reason(file.tree, self.id, mention.reference);
+        if self.value_mentions().any(|mention| unknown_reason(mention).is_some()) {
             return false;
         }
         match file.resolved.rank(file.tree, self.id, self.value) {
@@ -216,13 +204,8 @@ impl<'u, 't> LoopStore<'u, 't> {
 
     /// Returns `None` if assigning the whole array in each iteration may be intended. Otherwise returns the reasons
     /// that lower the L003 finding.
-    fn whole_array_doubts(
-        &self,
-        do_loop: &CountedLoop<'_>,
-        dimension: usize,
-        has_same_rank: bool,
-    ) -> Option<Vec<LoopReason>> {
-        let other_mentions = self.other_references(do_loop)?;
+    fn fill_doubts(&self, do_loop: &CountedLoop<'_>, dimension: usize, has_same_rank: bool) -> Option<Vec<LoopReason>> {
+        let others = self.other_references(do_loop)?;
         let is_element = |mention: &&Mention<'_>| self.is_indexed_by_counter(mention, do_loop, dimension);
         let is_same_slip = |mention: &&Mention<'_>| {
             mention.access == Access::Assigned && mention.reference.parts[self.part].lists.is_empty()
@@ -234,18 +217,18 @@ impl<'u, 't> LoopStore<'u, 't> {
                 || reference_span(mention.reference).end <= reference_span(self.target).start;
             mention.symbol == do_loop.symbol && is_in_condition && matches!(mention.context, MentionContext::Value)
         };
-        if !other_mentions.iter().all(|mention| is_element(mention) || is_same_slip(mention))
-            || other_mentions.is_empty() && !has_same_rank && self.may_be_read_by_callee(do_loop)
+        if !others.iter().all(|mention| is_element(mention) || is_same_slip(mention))
+            || others.is_empty() && !has_same_rank && self.may_be_read_by_callee(do_loop)
             || guards.iter().flat_map(|&guard| self.unit.mentions.in_statement(guard)).any(selects)
         {
             return None;
         }
-        if self.value_varies(do_loop) || other_mentions.iter().any(|mention| guards.contains(&mention.position)) {
+        if self.value_varies(do_loop) || others.iter().any(|mention| guards.contains(&mention.position)) {
             return Some(Vec::from_iter(self.records_best(do_loop).then_some(LoopReason::SearchResult)));
         }
         // A constant erases the elements of earlier iterations. If the loop reads the array, it is only work space.
-        let is_only_written = other_mentions.iter().all(|mention| mention.access == Access::Assigned);
-        (guards.is_empty() && is_only_written && other_mentions.iter().any(is_element))
+        let is_only_written = others.iter().all(|mention| mention.access == Access::Assigned);
+        (guards.is_empty() && is_only_written && others.iter().any(is_element))
             .then(|| vec![LoopReason::InvariantValue])
     }
 
@@ -256,11 +239,8 @@ impl<'u, 't> LoopStore<'u, 't> {
         let Some(&guard) = self.guards(do_loop).first().filter(|&&guard| guard != self.position) else { return false };
         let is_in_branch = |position| tree.construct_of[unit.flow.statements[position]] == tree.construct_of[self.id];
         let is_update = |store: &Mention<'_>| {
-            let is_subscript = |mention: &&Mention<'_>| {
-                mention.access != Access::Assigned
-                    && reference_span(store.reference).encloses(reference_span(mention.reference))
-            };
-            let mut subscripts = unit.mentions.in_statement(store.position).iter().filter(is_subscript);
+            let in_target = unit.mentions_in(store.position, reference_span(store.reference));
+            let mut subscripts = in_target.filter(|mention| mention.access != Access::Assigned);
             is_in_branch(store.position) && subscripts.all(|subscript| self.is_invariant(subscript, do_loop))
         };
         unit.mentions.in_statement(guard).iter().filter(|operand| operand.symbol != self.array.symbol).any(|operand| {
@@ -288,12 +268,10 @@ impl<'u, 't> LoopStore<'u, 't> {
         // An element such as `f(i,j)` that fills an array of the same rank is evidence even without known bounds.
         let indexing = loops.iter().filter(|do_loop| self.is_subscript_in_value(do_loop)).count();
         let has_same_rank = open.len() > 1 && indexing == open.len();
-        let matched = open
-            .iter()
-            .filter_map(|&dimension| Some((dimension, loop_over(dimension)?)))
-            .max_by_key(|(_, do_loop)| do_loop.id);
+        let matches = open.iter().filter_map(|&dimension| Some((dimension, loop_over(dimension)?)));
+        let matched = matches.max_by_key(|(_, do_loop)| do_loop.id);
         let (dimension, do_loop) = matched.or_else(|| Some((open[0], *loops.first()?)).filter(|_| has_same_rank))?;
-        let reasons = self.whole_array_doubts(do_loop, dimension, has_same_rank)?;
+        let reasons = self.fill_doubts(do_loop, dimension, has_same_rank)?;
         let span = reference_span(self.target);
         let (target, counter) = (file.quote(self.id, span), file.quote(do_loop.header, do_loop.variable.span));
         let message = format!("All of '{target}' is assigned in every iteration of the loop over '{counter}'");
@@ -315,11 +293,8 @@ impl<'u, 't> LoopStore<'u, 't> {
         let mut subscripts: Vec<String> = Vec::new();
         for dimension in 0..self.rank {
             let mut candidates = loops.iter().filter(|do_loop| self.unit.runs_over(do_loop, &self.array, dimension));
-            let text = match (
-                self.subscripts.get(dimension).and_then(Argument::expression),
-                candidates.next(),
-                candidates.next(),
-            ) {
+            let written = self.subscripts.get(dimension).and_then(Argument::expression);
+            let text = match (written, candidates.next(), candidates.next()) {
                 (Some(subscript), ..) => file.text(self.id, subscript.span),
                 (None, Some(do_loop), None) => file.text(do_loop.header, do_loop.variable.span),
                 (None, ..) => return None,
@@ -344,19 +319,13 @@ impl<'u, 't> LoopStore<'u, 't> {
         let counter = file.text(do_loop.header, do_loop.variable.span);
         let target = file.quote(self.id, reference_span(self.target));
         let message = format!("Every iteration of the loop over '{counter}' assigns the same element '{target}'");
-        let site = SuspectToken {
-            statement: self.id,
-            span: subscript.span,
-            label: &format!("does not depend on '{counter}'"),
-        };
+        let label = &format!("does not depend on '{counter}'");
+        let site = SuspectToken { statement: self.id, span: subscript.span, label };
         let mut finding = file.finding(&LOOP_REPEATS_ASSIGNMENT, reasons, site, message);
         finding.add_subject(&target);
         finding.add_subject(&counter);
-        let label = if unit.uses_counter(do_loop) {
-            "this loop runs over that dimension"
-        } else {
-            "this loop never uses its variable"
-        };
+        let is_used = unit.uses_counter(do_loop);
+        let label = if is_used { "this loop runs over that dimension" } else { "this loop never uses its variable" };
         file.add_evidence(&mut finding, file.tree.statements[do_loop.header].span, label);
         if finding.reasons.is_empty() {
             file.suggest(&mut finding, self.id, subscript.span, counter);
@@ -373,8 +342,7 @@ impl<'u, 't> LoopStore<'u, 't> {
             let index = ShiftedExpression::new(subscript);
             // A dimension that has a loop variable of its own is not displaced, unless that variable occurs twice.
             let has_own_counter = index.name.is_some_and(|name| {
-                self.unit.is_active_counter(self.position, name)
-                    && names().filter(|&other_name| other_name == name).count() == 1
+                self.unit.is_active_counter(self.position, name) && names().filter(|&other| other == name).count() == 1
             });
             let is_bound = as_name(subscript).is_some()
                 && [do_loop.start, do_loop.limit].map(ShiftedExpression::new).contains(&index);
@@ -389,7 +357,7 @@ impl<'u, 't> LoopStore<'u, 't> {
     /// that lower the L002 finding.
     fn repetition_doubts(&self, do_loop: &CountedLoop<'_>, dimension: usize) -> Option<Vec<LoopReason>> {
         let unit = self.unit;
-        let other_mentions = self.other_references(do_loop)?;
+        let others = self.other_references(do_loop)?;
         if self.may_be_read_by_callee(do_loop) {
             return None;
         }
@@ -402,12 +370,12 @@ impl<'u, 't> LoopStore<'u, 't> {
                 mention.access == Access::Assigned && slot(mention.reference) == slot(self.target)
             };
             let is_idle = !self.value_varies(do_loop) && !unit.has_calls(unit.body(do_loop.id));
-            return (is_idle && other_mentions.iter().all(assigns_same_element)).then(Vec::new);
+            return (is_idle && others.iter().all(assigns_same_element)).then(Vec::new);
         }
         // The value belongs to this iteration, and the next iteration overwrites it before anything reads it.
         let is_lost = self.value_varies(do_loop)
-            && other_mentions.iter().all(|mention| self.is_indexed_by_counter(mention, do_loop, dimension));
-        let may_keep_last = !other_mentions.is_empty() && !self.is_subscript_in_value(do_loop);
+            && others.iter().all(|mention| self.is_indexed_by_counter(mention, do_loop, dimension));
+        let may_keep_last = !others.is_empty() && !self.is_subscript_in_value(do_loop);
         let reason = may_keep_last.then_some(LoopReason::KeepsLastValue);
         (is_lost && self.guards(do_loop).is_empty()).then(|| Vec::from_iter(reason))
     }

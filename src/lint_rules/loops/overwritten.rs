@@ -17,7 +17,6 @@ use crate::context::Mention;
 /// The maximum distance, in statements, between the two assignments.
 const MAX_DISTANCE: usize = 4;
 
-/// Returns the L006 findings of a unit.
 pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
     let stores = unit.mentions.all().iter().filter(|mention| mention.access == Access::Assigned);
     let pairs: Vec<_> = stores.filter_map(|first| Some((first, overwriting_store(unit, first)?))).collect();
@@ -178,16 +177,10 @@ fn differences(old: &Expression, new: &Expression) -> Option<OperandDifferences>
 /// Tests whether an assigned value is a constant. Programs often assign such a default value and then overwrite it.
 fn is_default(unit: &LoopUnit<'_, '_>, target: &Mention<'_>, value: &Expression) -> bool {
     let is_constant = |mention: &Mention<'_>| {
-        !matches!(
-            unit.file.resolved.symbol(mention.symbol).kind,
-            SymbolKind::Variable | SymbolKind::AssociateName { .. }
-        )
+        let kind = &unit.file.resolved.symbol(mention.symbol).kind;
+        !matches!(kind, SymbolKind::Variable | SymbolKind::AssociateName { .. })
     };
-    let mut in_value = unit
-        .mentions
-        .in_statement(target.position)
-        .iter()
-        .filter(|mention| value.span.encloses(reference_span(mention.reference)));
+    let mut in_value = unit.mentions_in(target.position, value.span);
     matches!(terms(value)[..], [(_, Expression { kind: ExpressionKind::Literal(_), .. })]) || in_value.all(is_constant)
 }
 

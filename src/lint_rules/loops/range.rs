@@ -1,6 +1,6 @@
 //! L004: the range of a DO loop is reversed, has its step in the wrong place, or has only one iteration.
 
-use camfort_diagnostics::counts::counted as counted_noun;
+use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::{Finding, Location};
 use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::values::ArrayKey;
@@ -37,9 +37,8 @@ impl RangeCounts {
                 return None;
             };
             let step = step.as_deref().map_or(ShiftedExpression::literal(1), ShiftedExpression::new);
-            step.base
-                .is_none()
-                .then(|| ascending_range((ShiftedExpression::new(lower), ShiftedExpression::new(upper)), step.offset))
+            let range = (ShiftedExpression::new(lower), ShiftedExpression::new(upper));
+            step.base.is_none().then(|| ascending_range(range, step.offset))
         });
         let mut counts = FxHashMap::default();
         for (low, high) in loops.chain(file.all_bounds()) {
@@ -58,7 +57,6 @@ fn ascending_range((start, limit): WrittenRange, step: i64) -> WrittenRange {
     if step < 0 { (limit, start) } else { (start, limit) }
 }
 
-/// Returns the L004 findings of a unit.
 pub(super) fn findings(unit: &LoopUnit<'_, '_>, counts: &RangeCounts) -> Vec<Finding> {
     let loops = unit.counted_loops().filter(|do_loop| !unit.file.tree.is_from_macro(do_loop.header));
     let check = |do_loop| {
@@ -138,10 +136,8 @@ fn reversed_range(unit: &LoopUnit<'_, '_>, do_loop: &CountedLoop<'_>, counts: &R
     finding.add_subject(&start);
     finding.add_subject(&limit);
     if low.base != high.base && opposite > 0 {
-        finding.add_remark(format!(
-            "These bounds have the opposite order in {} of this file",
-            counted_noun(opposite, "other range")
-        ));
+        let ranges = counted(opposite, "other range");
+        finding.add_remark(format!("These bounds have the opposite order in {ranges} of this file"));
     }
     if do_loop.step.is_none() {
         file.suggest(&mut finding, id, range_span(do_loop), format!("{start}, {}, -{size}", file.text(id, last.span)));
@@ -154,21 +150,16 @@ fn reversed_range(unit: &LoopUnit<'_, '_>, do_loop: &CountedLoop<'_>, counts: &R
 fn wider_twin<'u, 't>(unit: &'u LoopUnit<'_, 't>, do_loop: &CountedLoop<'_>) -> Option<&'u CountedLoop<'t>> {
     let stores = |candidate: &CountedLoop<'_>| {
         let (mentions, body) = (unit.mentions.all(), unit.body(candidate.id));
-        let later_mentions = mentions[mentions.partition_point(|mention| mention.position < *body.start())..]
-            .iter()
-            .take(MAX_REFERENCES);
-        Vec::from_iter(
-            later_mentions.filter(|mention| body.contains(&mention.position) && mention.access == Access::Assigned),
-        )
+        let first = mentions.partition_point(|mention| mention.position < *body.start());
+        let later = mentions[first..].iter().take(MAX_REFERENCES);
+        Vec::from_iter(later.filter(|mention| body.contains(&mention.position) && mention.access == Access::Assigned))
     };
     let is_copy = |(own_store, other_store): (&&Mention<'_>, &Mention<'_>)| {
         let key = ArrayKey::new(own_store.symbol, &own_store.reference.parts);
         let values = plain_value(unit, own_store.position).zip(plain_value(unit, other_store.position));
+        let mut uses = unit.mentions.references_within(&key, unit.all_positions());
         values.is_some_and(|(own_value, other_value)| is_renamed_formula(own_value, other_value))
-            && unit
-                .mentions
-                .references_within(&key, unit.all_positions())
-                .all(|mention| mention.is_read() || mention.position == own_store.position)
+            && uses.all(|mention| mention.is_read() || mention.position == own_store.position)
     };
     let (own_stores, bound, header) =
         (stores(do_loop), ShiftedExpression::new(do_loop.start), unit.flow.loops.loops[do_loop.id].first_position);
@@ -196,19 +187,16 @@ fn single_iteration(unit: &LoopUnit<'_, '_>, do_loop: &CountedLoop<'_>) -> Optio
     let fills_one_row = |site: &SubscriptSite<'_>| {
         let key = site.key();
         let mut mentions = unit.mentions.references_within(&key, unit.all_positions());
-        file.bounds(&key, site.dimension)
-            .is_some_and(|(lower, upper)| lower != upper && [lower, upper].contains(&bound))
-            && mentions
-                .by_ref()
-                .take(MAX_REFERENCES)
-                .all(|mention| body.contains(&mention.position) == (mention.access == Access::Assigned))
+        let is_expected =
+            |mention: &Mention<'_>| body.contains(&mention.position) == (mention.access == Access::Assigned);
+        let bounds = file.bounds(&key, site.dimension);
+        bounds.is_some_and(|(lower, upper)| lower != upper && [lower, upper].contains(&bound))
+            && mentions.by_ref().take(MAX_REFERENCES).all(is_expected)
             && mentions.next().is_none()
     };
-    let leaves_rest_unset = unit
-        .mentions
-        .references_within(&counter, body.clone())
-        .take(MAX_REFERENCES)
-        .any(|mention| matches!(&mention.context, MentionContext::Subscript(site) if fills_one_row(site)));
+    let mut counter_uses = unit.mentions.references_within(&counter, body.clone()).take(MAX_REFERENCES);
+    let leaves_rest_unset =
+        counter_uses.any(|mention| matches!(&mention.context, MentionContext::Subscript(site) if fills_one_row(site)));
     let twin = wider_twin(unit, do_loop);
     let reason = (!leaves_rest_unset && twin.is_none()).then_some(LoopReason::BoundaryRow);
     let start = file.quote(id, do_loop.start.span);

@@ -39,14 +39,9 @@ enum StaleSource {
     Loop(FlowPosition),
 }
 
-/// Returns the L001 findings of a unit.
 pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
     // ENTRY adds paths that the flow graph lacks.
-    if unit
-        .flow
-        .statements
-        .indices()
-        .any(|position| matches!(unit.statement(position).kind, StatementKind::Entry { .. }))
+    if unit.flow.statements.iter().any(|&id| matches!(unit.file.tree.statements[id].kind, StatementKind::Entry { .. }))
     {
         return Vec::new();
     }
@@ -58,11 +53,8 @@ pub(super) fn findings(unit: &LoopUnit<'_, '_>) -> Vec<Finding> {
         let is_candidate = counters.contains(&symbol) || unit.flow.values.value_by_use[index].is_none();
         if is_candidate && let Some(source) = stale_source(unit, index, symbol, initialised.contains(&symbol)) {
             let key = ArrayKey { symbol, components: Vec::new() };
-            let reads = unit
-                .mentions
-                .references_within(&key, usage.position..=usage.position)
-                .filter(|mention| mention.is_read());
-            groups.entry((symbol, source)).or_default().extend(reads);
+            let mentions = unit.mentions.references_within(&key, usage.position..=usage.position);
+            groups.entry((symbol, source)).or_default().extend(mentions.filter(|mention| mention.is_read()));
         }
     }
     // Undeclared names may be declared elsewhere if several lack a value.
@@ -112,15 +104,9 @@ fn initialised_by_data(unit: &LoopUnit<'_, '_>) -> FxHashSet<SymbolId> {
 fn stale_source(unit: &LoopUnit<'_, '_>, index: usize, symbol: SymbolId, has_data: bool) -> Option<StaleSource> {
     let (flow, variable) = (&unit.flow, unit.file.resolved.symbol(symbol));
     let position = flow.effects.uses[index].position;
-    if unit.is_active_counter(position, variable.name) || !unit.is_reachable(position) {
-        return None;
-    }
-    // In `read (*, *) k, a(k)`, the statement sets the subscript before it uses it.
-    if unit
-        .mentions
-        .in_statement(position)
-        .iter()
-        .any(|mention| mention.symbol == symbol && mention.access == Access::Input)
+    if unit.is_active_counter(position, variable.name)
+        || !unit.is_reachable(position)
+        || unit.is_input(position, symbol)
     {
         return None;
     }
@@ -161,11 +147,8 @@ fn stale_source(unit: &LoopUnit<'_, '_>, index: usize, symbol: SymbolId, has_dat
         return None;
     }
     // Inside a loop, a later statement of the previous iteration may have set the variable.
-    let end = flow
-        .loops
-        .self_and_ancestors(flow.loops.innermost(position))
-        .last()
-        .map_or(position, |id| flow.loops.loops[id].last_position);
+    let outermost = flow.loops.self_and_ancestors(flow.loops.innermost(position)).last();
+    let end = outermost.map_or(position, |id| flow.loops.loops[id].last_position);
     let (from, to) = last.map_or((FlowPosition::new(0), end), |header| (header, position));
     if unit.file.hidden_text.may_hide(variable.name, flow.statements[from], flow.statements[to]) {
         return None;
@@ -214,10 +197,10 @@ fn stale_finding(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[M
         None => is_own_limit(unit, read) || replaces_counter(unit, finished, read),
     };
     let suspects: Vec<&Mention<'_>> = reads.iter().filter(is_suspect).collect();
-    let out_of_bounds_read =
+    let out_of_bounds =
         suspects.iter().find(|read| excess_over_bound(unit, finished, read).is_some_and(|excess| excess > 0));
     let first = *suspects.first()?;
-    let is_evident = out_of_bounds_read.is_some()
+    let is_evident = out_of_bounds.is_some()
         || suspects.iter().any(|read| is_misplaced(read) || replaces_counter(unit, finished, read));
     let reason = if is_evident {
         None
@@ -233,12 +216,9 @@ fn stale_finding(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[M
     let site = SuspectToken { statement, span, label: &label };
     let mut finding = file.finding(&STALE_LOOP_VARIABLE, reason, site, message);
     finding.add_subject(&name);
-    file.add_evidence(
-        &mut finding,
-        file.tree.statements[finished.header].span,
-        "this is the last loop that sets the variable",
-    );
-    if let Some((read, site)) = out_of_bounds_read.and_then(|read| Some((read, subscript_site(read)?))) {
+    let header = file.tree.statements[finished.header].span;
+    file.add_evidence(&mut finding, header, "this is the last loop that sets the variable");
+    if let Some((read, site)) = out_of_bounds.and_then(|read| Some((read, subscript_site(read)?))) {
         let element = file.quote(unit.flow.statements[read.position], reference_span(site.array));
         finding.add_remark(format!("'{element}' is outside the bounds of the array"));
     }
@@ -248,16 +228,12 @@ fn stale_finding(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, reads: &[M
 
 /// Adds labels for the other statements that read the same stale value.
 pub(super) fn cite_other_reads(unit: &LoopUnit<'_, '_>, finding: &mut Finding, suspects: &[&Mention<'_>]) {
-    let other_statements: Vec<_> =
-        suspects.chunk_by(|previous, next| previous.position == next.position).skip(1).collect();
-    for reads in other_statements.iter().take(MAX_CITED_STATEMENTS) {
+    let others: Vec<_> = suspects.chunk_by(|previous, next| previous.position == next.position).skip(1).collect();
+    for reads in others.iter().take(MAX_CITED_STATEMENTS) {
         unit.file.add_evidence(finding, reference_span(reads[0].reference), "also used here");
     }
-    if other_statements.len() > MAX_CITED_STATEMENTS {
-        finding.add_remark(format!(
-            "{} more statements use the same value",
-            other_statements.len() - MAX_CITED_STATEMENTS
-        ));
+    if others.len() > MAX_CITED_STATEMENTS {
+        finding.add_remark(format!("{} more statements use the same value", others.len() - MAX_CITED_STATEMENTS));
     }
 }
 
@@ -385,16 +361,12 @@ fn is_own_limit(unit: &LoopUnit<'_, '_>, read: &Mention<'_>) -> bool {
 /// left side of the assignment.
 fn replaces_counter(unit: &LoopUnit<'_, '_>, finished: &CountedLoop<'_>, read: &Mention<'_>) -> bool {
     let StatementKind::Assignment { value, .. } = &unit.statement(read.position).kind else { return false };
-    let Some(innermost_loop) = unit.loops_around(read.position).next() else { return false };
+    let Some(innermost) = unit.loops_around(read.position).next() else { return false };
     let in_value = |mention: &Mention<'_>| value.span.encloses(reference_span(mention.reference));
-    let mut counters = unit
-        .mentions
-        .in_statement(read.position)
-        .iter()
-        .filter(|mention| mention.symbol == innermost_loop.symbol)
-        .peekable();
+    let mentions = unit.mentions.in_statement(read.position).iter();
+    let mut counters = mentions.filter(|mention| mention.symbol == innermost.symbol).peekable();
     matches!(read.context, MentionContext::Value)
-        && innermost_loop.header > finished.header
+        && innermost.header > finished.header
         && in_value(read)
         && as_name(value).is_none()
         && counters.peek().is_some()

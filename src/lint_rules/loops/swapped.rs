@@ -40,7 +40,6 @@ const MIN_CONVENTION: usize = 3;
 /// A call of a procedure whose dummy arguments are known.
 struct NamedCall<'f, 't> {
     resolved: &'f ResolvedCall<'f, 't>,
-    statement: StatementId,
     callee: SymbolId,
     dummies: Vec<&'f str>,
     /// The arguments without keywords.
@@ -104,15 +103,8 @@ fn named_call<'f, 't>(resolved: &'f ResolvedCall<'f, 't>) -> Option<NamedCall<'f
         let name = as_reference(argument.expression()?)?.parts.last()?.name.name;
         positions.get(tree.names.text(name)).copied()
     };
-    let matching_positions = arguments.iter().map(matching_position).collect();
-    Some(NamedCall {
-        resolved,
-        statement: site.statement,
-        callee: site.symbol?,
-        dummies,
-        arguments,
-        namesake_positions: matching_positions,
-    })
+    let namesake_positions = arguments.iter().map(matching_position).collect();
+    Some(NamedCall { resolved, callee: site.symbol?, dummies, arguments, namesake_positions })
 }
 
 /// Returns the cycles of positions whose actual arguments have the same type and are each named like the dummy argument
@@ -121,7 +113,7 @@ fn cycles(call: &NamedCall<'_, '_>) -> Vec<Vec<usize>> {
     let file = call.resolved.caller.file;
     let type_of = |&index: &usize| {
         let reference = as_reference(call.arguments[index].expression()?)?;
-        Some(file.names().type_of(file.tree(), call.statement, reference)?.base)
+        Some(file.names().type_of(file.tree(), call.resolved.site.statement, reference)?.base)
     };
     let next = |&index: &usize| call.namesake_positions.get(index).copied().flatten().filter(|&next| next != index);
     let cycle_from = |first: usize| {
@@ -196,15 +188,12 @@ fn commutative_operands<'e>(file: &LoopFile<'_>, id: StatementId, expression: &'
 
 fn finding(call: &NamedCall<'_, '_>, cycles: &[Vec<usize>]) -> Finding {
     let (file, cycle) = (&LoopFile::new(call.resolved.caller.file), &cycles[0]);
-    let (id, left, right, is_pair) = (call.statement, cycle[0], cycle[1], cycle.len() == 2);
+    let (id, left, right, is_pair) = (call.resolved.site.statement, cycle[0], cycle[1], cycle.len() == 2);
     let (first, second) = (call.arguments[left].span, call.arguments[right].span);
+    let mut exchanges = cycle.iter().zip(cycle[1..].iter().chain([&left]));
     let reason = if is_pair && cycles.len() > 1 {
         Some(LoopReason::SeveralPairs)
-    } else if cycle
-        .iter()
-        .zip(cycle[1..].iter().chain([&left]))
-        .any(|(&position, &next)| are_exchangeable(call.dummies[position], call.dummies[next]))
-    {
+    } else if exchanges.any(|(&position, &next)| are_exchangeable(call.dummies[position], call.dummies[next])) {
         Some(LoopReason::ExchangeableNames)
     } else {
         (is_result(call, left) != is_result(call, right)).then_some(LoopReason::InputAndResult)
@@ -219,22 +208,14 @@ fn finding(call: &NamedCall<'_, '_>, cycles: &[Vec<usize>]) -> Finding {
         finding.add_subject(subject);
     }
     for &position in &cycle[1..] {
-        file.add_evidence(
-            &mut finding,
-            call.arguments[position].span,
-            format!("passed as '{}'", call.dummies[position]),
-        );
+        let label = format!("passed as '{}'", call.dummies[position]);
+        file.add_evidence(&mut finding, call.arguments[position].span, label);
     }
-    let combined_span = Span::new(first.start, second.end);
-    let location = file.location(combined_span);
+    let both = Span::new(first.start, second.end);
+    let location = file.location(both);
     if is_pair && cycles.len() == 1 && location.start.line == location.end.line {
         let between = String::from_utf8_lossy(file.tree.source.texts.bytes(Span::new(first.end, second.start)));
-        file.suggest(
-            &mut finding,
-            id,
-            combined_span,
-            format!("{}{between}{}", file.text(id, second), file.text(id, first)),
-        );
+        file.suggest(&mut finding, id, both, format!("{}{between}{}", file.text(id, second), file.text(id, first)));
     } else {
         finding.set_help("Exchange the arguments, or pass them with keywords if the order is intended");
     }

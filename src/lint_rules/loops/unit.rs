@@ -9,6 +9,7 @@ use camfort_semantics::flow::{
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
+use camfort_syntax::visit::Access;
 use camfort_syntax::{DoControl, Expression, Identifier, Name, Part, Reference, Statement, StatementId, StatementKind};
 use fixedbitset::FixedBitSet;
 use oxc_index::IndexVec;
@@ -52,22 +53,22 @@ pub(super) struct LoopUnit<'f, 't> {
 }
 
 impl<'f, 't> LoopUnit<'f, 't> {
-    /// Analyses an executable unit.
     pub(super) fn new(file: &'f LoopFile<'t>, procedure: ProcedureContext<'t, '_>) -> Self {
         let (flow, mentions) = (procedure.flow(), procedure.mentions());
         let counted_loops = flow.loops.loops.indices().map(|id| counted_loop(file, flow, id)).collect();
-        let exits = do_loop_exits(file.tree, &flow.statements, &flow.control, &flow.loops);
-        let reachable = reachable_blocks(flow);
-        let has_internal = file.tree.units[procedure.id].contains.is_some();
+        let early_exits = do_loop_exits(file.tree, &flow.statements, &flow.control, &flow.loops);
+
+        let has_internal_procedures = file.tree.units[procedure.id].contains.is_some();
+        let (reachable_blocks, subscripts) = (reachable_blocks(flow), OnceCell::new());
         LoopUnit {
             file,
             flow,
             mentions,
             counted_loops,
-            early_exits: exits,
-            reachable_blocks: reachable,
-            has_internal_procedures: has_internal,
-            subscripts: OnceCell::new(),
+            early_exits,
+            reachable_blocks,
+            has_internal_procedures,
+            subscripts,
         }
     }
 
@@ -97,10 +98,8 @@ impl<'f, 't> LoopUnit<'f, 't> {
 
     /// Returns the counted loops around a statement, inner loops first.
     pub(super) fn loops_around(&self, position: FlowPosition) -> impl Iterator<Item = &CountedLoop<'t>> {
-        self.flow
-            .loops
-            .self_and_ancestors(self.flow.loops.innermost(position))
-            .filter_map(|id| self.counted_loops[id].as_ref())
+        let loops = &self.flow.loops;
+        loops.self_and_ancestors(loops.innermost(position)).filter_map(|id| self.counted_loops[id].as_ref())
     }
 
     /// Tests whether a name is the variable of a loop of any kind around a statement.
@@ -119,7 +118,18 @@ impl<'f, 't> LoopUnit<'f, 't> {
         self.reachable_blocks.contains(self.flow.control.block_of[position].index())
     }
 
-    /// Tests whether the body of a loop refers to the loop variable.
+    /// Returns the references of one statement that lie within a span.
+    pub(super) fn mentions_in(&self, position: FlowPosition, span: Span) -> impl Iterator<Item = &Mention<'t>> {
+        let mentions = self.mentions.in_statement(position).iter();
+        mentions.filter(move |mention| span.encloses(reference_span(mention.reference)))
+    }
+
+    /// Tests whether a statement reads a variable from input, as `read (*, *) k, a(k)` does before it uses `k`.
+    pub(super) fn is_input(&self, position: FlowPosition, symbol: SymbolId) -> bool {
+        let mut mentions = self.mentions.in_statement(position).iter();
+        mentions.any(|mention| mention.symbol == symbol && mention.access == Access::Input)
+    }
+
     pub(super) fn uses_counter(&self, do_loop: &CountedLoop<'_>) -> bool {
         let key = ArrayKey { symbol: do_loop.symbol, components: Vec::new() };
         self.mentions.references_within(&key, self.body(do_loop.id)).next().is_some()

@@ -52,20 +52,14 @@ fn passed_variables(call: &Call) -> impl Iterator<Item = (Key, Key)> {
 fn with_known_ranks<'p>(program: &[(&Path, &'p ProcedureFacts)]) -> Vec<Cow<'p, ProcedureFacts>> {
     let (procedures, inquiry, mut graph) =
         (program.iter().map(|&(_, procedure)| procedure), key("mpi_comm_rank"), PropagationGraph::default());
-    let inquiries = procedures.clone().flat_map(|procedure| &procedure.calls).filter(|call| call.callee == inquiry);
+    let calls = procedures.clone().flat_map(|procedure| &procedure.calls);
+    let inquiries = calls.clone().filter(|call| call.callee == inquiry);
     inquiries.flat_map(passed_variables).for_each(|(slot, variable)| graph.add_edge(slot, variable));
     procedures.clone().flat_map(ProcedureFacts::copies).for_each(|(variable, source)| graph.add_edge(source, variable));
     // A flag that is a setting, or that a call may broadcast, can be true on all ranks.
-    let settings = procedures
-        .clone()
-        .flat_map(|procedure| &procedure.namelist_reads)
-        .flat_map(|read| &read.members)
-        .map(|member| member.key);
-    let arguments = procedures
-        .clone()
-        .flat_map(|procedure| &procedure.calls)
-        .flat_map(passed_variables)
-        .map(|(_, variable)| variable);
+    let reads = procedures.clone().flat_map(|procedure| &procedure.namelist_reads);
+    let settings = reads.flat_map(|read| &read.members).map(|member| member.key);
+    let arguments = calls.flat_map(passed_variables).map(|(_, variable)| variable);
     let roles = procedures.clone().flat_map(|procedure| procedure.roles.keys());
     let mut flags =
         FxHashSet::from_iter(roles.filter(|(_, role)| *role == VariableRole::RaisedByOneRank).map(|&(flag, _)| flag));
@@ -105,10 +99,9 @@ fn argument_graph<'p>(
 ) -> (PropagationGraph, FxHashSet<Key>) {
     let (mut graph, mut generics, mut known_procedures) =
         (PropagationGraph::default(), PropagationGraph::default(), FxHashSet::default());
-    procedures
-        .iter()
-        .flat_map(|procedure| &procedure.generics)
-        .for_each(|&(generic, specific)| generics.add_edge(specific, generic));
+    for &(generic, specific) in procedures.iter().flat_map(|procedure| &procedure.generics) {
+        generics.add_edge(specific, generic);
+    }
     // A serial stand-in for an MPI procedure does not show how MPI uses the arguments.
     for procedure in procedures.iter().filter(|procedure| !procedure.name.starts_with("mpi_")) {
         for name in generics.reachable_from([(key(&procedure.name), "")]).into_keys() {
@@ -122,19 +115,15 @@ fn argument_graph<'p>(
     (graph, known_procedures)
 }
 
-/// Returns the variables that `all_procedures` procedures broadcast, and those that the `procedures` of all ranks define and use.
-fn variable_properties<'p>(
-    all_procedures: &[&'p ProcedureFacts],
-    procedures: &[&'p ProcedureFacts],
-) -> [ReachedNodes<'p>; 3] {
+/// Returns the variables that `all_procedures` broadcast, and those that the `procedures` of all ranks define and use.
+fn properties<'p>(all_procedures: &[&'p ProcedureFacts], procedures: &[&'p ProcedureFacts]) -> [ReachedNodes<'p>; 3] {
     let named_calls =
         |procedure: &&'p ProcedureFacts| procedure.calls.iter().zip(std::iter::repeat(procedure.name.as_str()));
     let calls = || procedures.iter().flat_map(named_calls).filter(|(call, _)| !call.is_root_only);
-    let roles = || {
-        procedures
-            .iter()
-            .flat_map(|&procedure| procedure.roles.keys().map(move |&(node, role)| (node, role, &*procedure.name)))
+    let named_roles = |&procedure: &&'p ProcedureFacts| {
+        procedure.roles.keys().map(move |&(node, role)| (node, role, &*procedure.name))
     };
+    let roles = || procedures.iter().flat_map(named_roles);
     let with_role =
         |wanted_role| roles().filter_map(move |(node, role, name)| (role == wanted_role).then_some((node, name)));
     let arguments = |call: &'p Call| passed_variables(call).map(|(_, variable)| (variable, ""));
@@ -183,7 +172,7 @@ pub(super) fn findings(program: &[(&Path, &ProcedureFacts)]) -> FxHashMap<PathBu
     if on_root.is_empty() {
         return findings_by_file;
     }
-    let [broadcast, mut defined, used_variables] = variable_properties(&all_procedures, &procedures);
+    let [broadcast, mut defined, used] = properties(&all_procedures, &procedures);
     // The same READ may lack its guard in a serial configuration.
     let mut pending = FxHashSet::from_iter(on_root.iter().map(|(.., read)| &read.location));
     let unguarded = on_all.iter().filter(|(.., read)| !pending.contains(&read.location));
@@ -191,7 +180,7 @@ pub(super) fn findings(program: &[(&Path, &ProcedureFacts)]) -> FxHashMap<PathBu
     for (path, _, NamelistRead { location, members, .. }) in on_root {
         let (sent, mut missing): (Vec<_>, Vec<_>) =
             members.iter().partition(|member| broadcast.contains_key(&member.key));
-        missing.retain(|member| used_variables.contains_key(&member.key) && !defined.contains_key(&member.key));
+        missing.retain(|member| used.contains_key(&member.key) && !defined.contains_key(&member.key));
         if missing.is_empty() || missing.len() > sent.len() || !pending.remove(location) {
             continue;
         }
@@ -203,10 +192,7 @@ pub(super) fn findings(program: &[(&Path, &ProcedureFacts)]) -> FxHashMap<PathBu
         for member in missing {
             defined.insert(member.key, "");
             finding.add_subject(&member.name);
-            finding.cite(
-                member.location.clone(),
-                format!("all ranks use this value in '{}'", used_variables[&member.key]),
-            );
+            finding.cite(member.location.clone(), format!("all ranks use this value in '{}'", used[&member.key]));
         }
         findings_by_file.entry(path.to_path_buf()).or_default().push(finding);
     }

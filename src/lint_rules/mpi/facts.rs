@@ -53,9 +53,8 @@ pub struct ProcedureFacts {
 impl ProcedureFacts {
     /// Returns each variable with a name that it [holds](VariableRole::Holds).
     pub(super) fn copies(&self) -> impl Iterator<Item = (Key, Key)> {
-        self.roles
-            .keys()
-            .filter_map(|&(to, role)| if let VariableRole::Holds(from) = role { Some((to, from)) } else { None })
+        let roles = self.roles.keys();
+        roles.filter_map(|&(to, role)| if let VariableRole::Holds(from) = role { Some((to, from)) } else { None })
     }
 }
 
@@ -156,13 +155,12 @@ fn is_procedure(kind: &SymbolKind) -> bool {
     matches!(kind, Function { .. } | Subroutine { .. } | Generic { .. } | ExternalProcedure)
 }
 
-/// Returns the facts about the units of a file.
 pub(super) fn collect(view: &FileView<'_>) -> Vec<ProcedureFacts> {
     let (tree, names) = (view.tree(), view.names());
     let text = |name| tree.names.text(name);
-    let is_detailed = names
-        .symbols()
-        .any(|symbol| matches!(symbol.kind, SymbolKind::Namelist) || text(symbol.name).starts_with("mpi_"));
+    let mut symbols = names.symbols();
+    let is_detailed =
+        symbols.any(|symbol| matches!(symbol.kind, SymbolKind::Namelist) || text(symbol.name).starts_with("mpi_"));
     let mut units = vec![ProcedureFacts::default(); tree.units.len()];
     let (keys, mut root_only) = (Keys::new(view), index_vec![false; tree.statements.len()]);
     walk_guards(tree, &mut |operand, id, guarded| {
@@ -184,12 +182,11 @@ pub(super) fn collect(view: &FileView<'_>) -> Vec<ProcedureFacts> {
         } else if id == tree.units[unit].first {
             facts.has_host = tree.units[unit].parent.is_some();
             facts.name = tree.unit_name(unit).map_or("main program", text).to_owned();
-            facts.dummies.extend(tree.subprogram(unit).iter().flat_map(|subprogram| &subprogram.dummies).map_while(
-                |dummy| {
-                    let DummyArgument::Name(dummy) = dummy else { return None };
-                    Some((key(text(dummy.name)), keys.name_key(tree.units[unit].last, dummy.name)?))
-                },
-            ));
+            let dummies = tree.subprogram(unit).into_iter().flat_map(|subprogram| &subprogram.dummies);
+            facts.dummies.extend(dummies.map_while(|dummy| {
+                let DummyArgument::Name(dummy) = dummy else { return None };
+                Some((key(text(dummy.name)), keys.name_key(tree.units[unit].last, dummy.name)?))
+            }));
         } else if let StatementKind::Use { items, .. } = kind {
             let renamed =
                 items.iter().filter_map(|item| Some((item.local.identifier(), item.remote.as_ref()?.identifier())));
@@ -216,12 +213,8 @@ pub(super) fn collect(view: &FileView<'_>) -> Vec<ProcedureFacts> {
                 facts.roles.remove(&(member.key, VariableRole::Used));
                 facts.roles.remove(&(member.key, VariableRole::Defined));
             }
-            facts.namelist_reads.push(NamelistRead {
-                statement: id.index(),
-                location,
-                is_root_only: reader.root_only[id],
-                members,
-            });
+            let is_root_only = reader.root_only[id];
+            facts.namelist_reads.push(NamelistRead { statement: id.index(), location, is_root_only, members });
         }
         if let Some(flag) = reader.raised_flag(id).filter(|_| reader.root_only[id]) {
             facts.roles.insert((flag, VariableRole::RaisedByOneRank), id.index());
@@ -276,9 +269,7 @@ impl FactReader<'_> {
             let name = reference.parts[0].name;
             let Some(symbol_id) = names.symbol_at(id, name.name) else { return };
             let (symbol, text) = (names.symbol(symbol_id), tree.names.text(name.name));
-            let mut spans = reference
-                .arguments()
-                .map(|argument| argument.expression().map_or(name.span, |expression| expression.span));
+            let mut spans = reference.arguments().map(|item| item.expression().map_or(name.span, |value| value.span));
             if access == Access::Called || is_procedure(&symbol.kind) {
                 let call = self.record_call(id, reference, facts);
                 arguments.extend(spans.zip(call.slots().map(Some)));
@@ -306,9 +297,8 @@ impl FactReader<'_> {
                     if is_certain && is_reset && !facts.namelist_reads.is_empty() {
                         add(symbol_id, VariableRole::Defined);
                     }
-                    let sources = rank_selectors(value, true)
-                        .into_iter()
-                        .filter_map(|operand| self.keys.variable_key(id, operand));
+                    let operands = rank_selectors(value, true).into_iter();
+                    let sources = operands.filter_map(|operand| self.keys.variable_key(id, operand));
                     sources.for_each(|source| add(symbol_id, VariableRole::Holds(source)));
                 }
                 Access::Input => add(symbol_id, VariableRole::Defined),
@@ -340,12 +330,9 @@ impl FactReader<'_> {
         {
             for statement in &tree.statements {
                 let StatementKind::Common(blocks) = &statement.kind else { continue };
-                let rest = blocks
-                    .iter()
-                    .flat_map(|block| block.entities.iter().skip_while(|entity| entity.name.name != first));
-                facts
-                    .roles
-                    .extend(rest.map(|member| ((key(tree.names.text(member.name.name)), VariableRole::Defined), 0)));
+                let members = blocks.iter().map(|block| block.entities.iter().map(|entity| entity.name.name));
+                let rest = members.flat_map(|members| members.skip_while(|&member| member != first));
+                facts.roles.extend(rest.map(|member| ((key(tree.names.text(member)), VariableRole::Defined), 0)));
             }
         }
         let (callee, is_root_only) = (self.keys.callee_key(id, call), self.root_only[id]);
@@ -362,12 +349,8 @@ impl FactReader<'_> {
             (!names.symbol(symbol).is_dummy && !names.symbol(symbol).is_result).then(|| self.keys.symbol_key(symbol))
         };
         let construct = tree.construct_of[id].map(|construct| &tree.constructs[construct]);
-        let (mut first, mut last) = (
-            id,
-            construct
-                .filter(|construct| construct.headers.binary_search(&id).is_ok())
-                .map_or(id, |construct| construct.last),
-        );
+        let controlled = construct.filter(|construct| construct.headers.binary_search(&id).is_ok());
+        let (mut first, mut last) = (id, controlled.map_or(id, |construct| construct.last));
         // The test of a search loop controls the whole loop and its variable.
         let search =
             construct.filter(|_| matches!(tree.statements[id].kind.executed_statement(), StatementKind::Exit(None)));

@@ -42,9 +42,7 @@ pub(super) fn findings(view: &FileView<'_>, transfers: &Transfers) -> Vec<Findin
         }
     }
     findings.retain(|(choice, _)| !choice.is_some_and(|choice| matching_choices.contains(&choice)));
-    findings.dedup_by(|(_, duplicate), (_, first)| {
-        duplicate.location == first.location && duplicate.severity <= first.severity
-    });
+    findings.dedup_by(|(_, next), (_, first)| next.location == first.location && next.severity <= first.severity);
     findings.into_iter().map(|(_, finding)| finding).collect()
 }
 
@@ -69,10 +67,7 @@ struct CallSite<'t> {
 
 impl<'t> CallSite<'t> {
     fn argument(self, operand: Operand) -> Option<&'t Expression> {
-        let keywords = self
-            .call
-            .arguments()
-            .map(|argument| argument.keyword.map(|keyword| key(self.tree.names.text(keyword.name))));
+        let keywords = self.call.arguments().map(|argument| Some(key(self.tree.names.text(argument.keyword?.name))));
         self.call.arguments().nth(operand.argument_index(keywords)?)?.expression()
     }
 
@@ -141,9 +136,8 @@ impl<'t> CallSite<'t> {
         });
         // External procedures often take arrays of any type, as data or as work space.
         let is_external = self.tree.units[self.tree.unit_of[self.id]?].parent.is_none();
-        let is_open = is_external
-            && symbol.is_dummy
-            && bounds.is_some_and(|last_dimension| last_dimension.upper.is_none_or(|upper| upper == 1));
+        let is_open =
+            is_external && symbol.is_dummy && bounds.is_some_and(|last| last.upper.is_none_or(|upper| upper == 1));
         let is_overlay =
             symbol.is_equivalenced || symbol.in_common && bounds.is_none() || is_open && part(mpi_type) != part(type_);
         let is_work_space = is_fixed && sent <= element_size && (bounds.is_some() || type_ == Character);
@@ -161,11 +155,10 @@ impl<'t> CallSite<'t> {
         let length = self.names.type_of(self.tree, self.id, message.reference)?.length?;
         let is_array = self.names.part_shapes(self.tree, self.id, message.reference).last()?.is_some();
         let is_substring = message.reference.parts.last()?.lists.len() > usize::from(is_array);
-        let mut character_transfers =
+        let mut variants =
             message.transfers.iter().filter(|(_, (_, type_, _))| *type_ == Character).map(|&(transfer, _)| transfer);
-        let transfer = character_transfers.clone().find(|transfer| transfer.is_sent_whole && !is_substring)?;
-        let count =
-            self.count(transfer).filter(|_| character_transfers.all(|variant| variant.count == transfer.count))?;
+        let transfer = variants.clone().find(|transfer| transfer.is_sent_whole && !is_substring)?;
+        let count = self.count(transfer).filter(|_| variants.all(|variant| variant.count == transfer.count))?;
         // The count for an array of strings may be only its size or only its length. A wrapper may loop over it.
         let is_one_element = count == length && matches!(transfer.datatype, Operand::Argument(..));
         let length = length
@@ -177,8 +170,7 @@ impl<'t> CallSite<'t> {
         let part = [message.buffer, self.argument(transfer.count)?].map(|argument| Some(form(argument)));
         let fills_part = |statement: &Statement| {
             let StatementKind::Call { procedure } = &statement.kind else { return false };
-            let passes =
-                |expected_form| procedure.arguments().any(|argument| argument.expression().map(form) == expected_form);
+            let passes = |wanted| procedure.arguments().any(|argument| argument.expression().map(form) == wanted);
             part.into_iter().all(passes)
                 && program_transfers.for_procedure(keys.callee_key(self.id, procedure)).is_empty()
         };

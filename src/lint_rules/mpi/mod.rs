@@ -45,9 +45,8 @@ impl ProgramFamily for Mpi {
     }
 
     fn solve(&mut self, files: &[(&Path, &Self::Facts)]) {
-        let procedures = Vec::from_iter(
-            files.iter().flat_map(|&(path, facts)| facts.iter().map(move |procedure| (path, procedure))),
-        );
+        let by_file = files.iter().map(|&(path, facts)| facts.iter().map(move |procedure| (path, procedure)));
+        let procedures = Vec::from_iter(by_file.flatten());
         self.transfers = Transfers::new(&procedures);
         self.findings_by_file = broadcasts::findings(&procedures);
         for (path, procedure) in procedures {

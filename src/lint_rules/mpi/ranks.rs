@@ -19,9 +19,8 @@ const NON_RANK_STEMS: [&str; 11] =
 
 /// Tests whether an operand has a usual name for a rank, or for a flag that is true on one rank.
 pub(super) fn is_named_like_rank(tree: &Tree, operand: &Expression) -> bool {
-    let name = as_reference(operand)
-        .and_then(|reference| reference.parts.last())
-        .map_or("", |part| tree.names.text(part.name.name));
+    let last = as_reference(operand).and_then(|reference| reference.parts.last());
+    let name = last.map_or("", |part| tree.names.text(part.name.name));
     let has_any = |stems: &[&str]| stems.iter().any(|stem| name.contains(stem));
     RANK_NAMES.contains(&name) || has_any(&RANK_STEMS) && (!has_any(&NON_RANK_STEMS) || name.starts_with("main"))
 }
@@ -30,7 +29,7 @@ pub(super) fn is_named_like_rank(tree: &Tree, operand: &Expression) -> bool {
 /// selector is a rank. A one-line IF counts as its action, and a CASE with one value as a test for equality.
 pub(super) fn walk_guards(tree: &Tree, visit: &mut dyn FnMut(&Expression, StatementId, Range<StatementId>)) {
     let jumps =
-        LazyCell::new(|| Vec::from_iter(own_statements(tree).iter().map(|statement| Jumps::new(tree, statement))));
+        LazyCell::new(|| Vec::from_iter(own_statements(tree).iter().map(|statements| Jumps::new(tree, statements))));
     #[expect(clippy::wildcard_enum_match_arm, reason = "other statements may continue with the next statement")]
     let destination = |jump: StatementId| match tree.statements[jump].kind.executed_statement() {
         GoTo(label) => jumps[tree.unit_of[jump]?.index()].labelled(*label),
@@ -38,11 +37,9 @@ pub(super) fn walk_guards(tree: &Tree, visit: &mut dyn FnMut(&Expression, Statem
             tree.unit_of[jump].map(|unit| tree.units[unit].contains.unwrap_or(tree.units[unit].last))
         }
         Cycle(_) | Exit(_) => {
-            std::iter::successors(tree.construct_of[jump], |&construct| tree.constructs[construct].parent).find_map(
-                |construct| {
-                    (tree.constructs[construct].kind == ConstructKind::Do).then_some(tree.constructs[construct].last)
-                },
-            )
+            let enclosing = std::iter::successors(tree.construct_of[jump], |&id| tree.constructs[id].parent);
+            let mut blocks = enclosing.map(|id| &tree.constructs[id]);
+            blocks.find(|block| block.kind == ConstructKind::Do).map(|block| block.last)
         }
         _ => None,
     };

@@ -51,9 +51,7 @@ impl Operand {
     /// Returns the index of the actual argument, given the keywords of a call.
     pub(super) fn argument_index(self, keywords: impl Iterator<Item = Option<Key>>) -> Option<usize> {
         let Operand::Argument(position, keyword) = self else { return None };
-        keywords.enumerate().position(|(index, actual_keyword)| {
-            actual_keyword.map_or(index == position, |actual_keyword| actual_keyword == keyword)
-        })
+        keywords.enumerate().position(|(index, actual)| actual.map_or(index == position, |actual| actual == keyword))
     }
 
     /// Translates an operand of a callee to an operand of its caller.
@@ -128,18 +126,12 @@ impl Transfers {
                     pending.extend(table.for_procedure(specific).into_iter().map(checked));
                 }
                 for call in &caller.calls {
-                    for callee_transfer in table.for_procedure(call.callee) {
-                        let [buffer, count, datatype] =
-                            [callee_transfer.buffer, callee_transfer.count, callee_transfer.datatype]
-                                .map(|operand| operand.translate_to_caller(call, caller));
+                    for inner in table.for_procedure(call.callee) {
+                        let [buffer, count, datatype] = [inner.buffer, inner.count, inner.datatype]
+                            .map(|operand| operand.translate_to_caller(call, caller));
                         if let Operand::Argument(..) = buffer {
-                            let transfer = Transfer {
-                                buffer,
-                                count,
-                                datatype,
-                                is_type_checked: caller.has_host,
-                                ..callee_transfer
-                            };
+                            let transfer =
+                                Transfer { buffer, count, datatype, is_type_checked: caller.has_host, ..inner };
                             pending.push((key(&caller.name), transfer));
                         }
                     }
@@ -150,9 +142,9 @@ impl Transfers {
         for (_, version) in program {
             let Some(transfers) = table.by_procedure.get_mut(&key(&version.name)) else { continue };
             for (position, &(keyword, _)) in version.dummies.iter().enumerate() {
-                transfers.retain(
-                    |transfer| !matches!(transfer.buffer, Operand::Argument(buffer_position, name) if name == keyword && buffer_position != position),
-                );
+                let is_moved =
+                    |buffer| matches!(buffer, Operand::Argument(index, name) if name == keyword && index != position);
+                transfers.retain(|transfer| !is_moved(transfer.buffer));
             }
         }
         let creators = ["mpi_type_commit", "mpi_type_match_size", "mpi_type_create_f90_real"].map(key);

@@ -28,7 +28,6 @@ pub(super) struct RegionCall<'t> {
     pub unit: Option<UnitId>,
 }
 
-/// Returns the procedure references of a statement.
 pub(super) fn calls<'t>(file: &ParallelFile<'t>, statement: StatementId) -> Vec<RegionCall<'t>> {
     let (tree, resolved) = (file.tree, file.resolved);
     let mut calls = Vec::new();
@@ -106,8 +105,7 @@ fn callee_write<'f>(
     access: &'f DataAccess,
     is_always_called: bool,
 ) -> CalleeWrite<'f> {
-    let is_own_read =
-        |other_access: &DataAccess| other_access.variable == access.variable && other_access.kind.may_read();
+    let is_own_read = |other: &DataAccess| other.variable == access.variable && other.kind.may_read();
     let operands = unit.accesses_in(access.statement..=access.statement);
     let is_update = operands.iter().any(is_own_read);
     CalleeWrite {
@@ -117,10 +115,8 @@ fn callee_write<'f>(
         is_update,
         is_from_static_data: !is_update
             && operands.iter().all(|operand| file.is_static(operand.variable.symbol))
-            && unit.accesses.iter().all(|other_access| {
-                other_access.variable != access.variable
-                    || !other_access.kind.may_write()
-                    || other_access.statement == access.statement
+            && unit.accesses.iter().all(|other| {
+                other.variable != access.variable || !other.kind.may_write() || other.statement == access.statement
             }),
     }
 }
@@ -140,17 +136,15 @@ pub(super) fn static_writes<'f>(file: &'f ParallelFile<'_>, first: UnitId) -> Ve
         for access in unit.accesses.iter().filter(|access| is_static_write(file, unit, access)) {
             let is_unconditional = is_always_called && access.guard == Condition::True;
             match writes.iter_mut().find(|write| write.access.variable == access.variable) {
-                Some(earlier_write) if is_unconditional && !earlier_write.is_unconditional => {
-                    *earlier_write = callee_write(file, unit, access, true)
+                Some(earlier) if is_unconditional && !earlier.is_unconditional => {
+                    *earlier = callee_write(file, unit, access, true)
                 }
                 Some(_) => {}
                 None => writes.push(callee_write(file, unit, access, is_always_called)),
             }
         }
         for call in file.accesses.procedures.statements(id).iter().flat_map(|&statement| calls(file, statement)) {
-            if let Some(callee) =
-                call.unit.filter(|&callee| units.iter().all(|&(visited_unit, _)| visited_unit != callee))
-            {
+            if let Some(callee) = call.unit.filter(|&callee| units.iter().all(|&(seen, _)| seen != callee)) {
                 let is_reached = unit.points(call.statement).last().is_some_and(|point| point.guard == Condition::True);
                 units.push((callee, is_always_called && is_reached));
             }
@@ -161,15 +155,13 @@ pub(super) fn static_writes<'f>(file: &'f ParallelFile<'_>, first: UnitId) -> Ve
 
 fn is_static_write(file: &ParallelFile<'_>, unit: &UnitAccesses, access: &DataAccess) -> bool {
     let variable = file.resolved.symbol(access.variable.symbol);
-    let starts_at_constant = |symbolic_variable| {
-        let value = unit.value_info(symbolic_variable);
+    let starts_at_constant = |term_variable| {
+        let value = unit.value_info(term_variable);
         let counter = value.scope.filter(|_| value.origin == ValueOrigin::Counter).map(|id| &unit.loops[id].counter);
         counter.and_then(Option::as_ref).is_some_and(|counter| counter.first.as_constant().is_some())
     };
     let is_same_in_every_call = |subscript: &AccessSubscript| match subscript {
-        AccessSubscript::Index(index) => {
-            !any_variable(index, &mut |symbolic_variable| !starts_at_constant(symbolic_variable))
-        }
+        AccessSubscript::Index(index) => !any_variable(index, &mut |term_variable| !starts_at_constant(term_variable)),
         AccessSubscript::Range(range) => range.lower.as_ref().is_none_or(|lower| lower.as_constant().is_some()),
         AccessSubscript::Within(_) => false,
     };

@@ -85,11 +85,8 @@ pub(super) fn with_replacements(effects: &NestEffects<'_, '_, '_>, advised: Vec<
         let group_advice: Vec<&ClauseAdvice> = members.iter().map(|(_, advice)| advice).collect();
         let obstacles: Vec<_> =
             group_advice.iter().map(|advice| ClauseChange::new(effects, advice).obstacle()).collect();
-        let safe: Vec<_> = group_advice
-            .iter()
-            .zip(&obstacles)
-            .filter_map(|(&advice, obstacle)| obstacle.is_none().then_some(advice))
-            .collect();
+        let judged = group_advice.iter().zip(&obstacles);
+        let safe: Vec<_> = judged.filter_map(|(&advice, obstacle)| obstacle.is_none().then_some(advice)).collect();
         let suggestion = DirectiveEdit::new(file, construct, group_advice[0]).map(|edit| edit.suggestion(file, &safe));
         let help = help(file, construct, &group_advice);
         for (&(index, _), obstacle) in members.iter().zip(obstacles) {
@@ -109,11 +106,8 @@ pub(super) fn with_replacements(effects: &NestEffects<'_, '_, '_>, advised: Vec<
 fn help(file: &ParallelFile<'_>, construct: &ParallelConstruct<'_>, advice: &[&ClauseAdvice]) -> String {
     let target = if construct.directive.is_some() { "directive" } else { "DO statement" };
     let addition = format!("add '{}' to the {target}", new_clauses(file, construct, advice));
-    let moved_names: Vec<&str> = advice
-        .iter()
-        .filter(|advice| must_leave_clause(construct, advice.symbol))
-        .map(|advice| &*advice.name)
-        .collect();
+    let moved = advice.iter().filter(|advice| must_leave_clause(construct, advice.symbol));
+    let moved_names: Vec<&str> = moved.map(|advice| &*advice.name).collect();
     match moved_names[..] {
         [] => addition,
         [name] => format!("remove '{name}' from its clause, and {addition}"),
@@ -163,11 +157,8 @@ impl<'c, 'f> DirectiveEdit<'c, 'f> {
             Some(directive) => directive.is_from_macro,
             None => file.tree.is_from_macro(construct.statements.start),
         };
-        (!is_from_macro && !file.text(span).contains(['\n', '\r'])).then_some(DirectiveEdit {
-            construct,
-            span,
-            old_clause: old,
-        })
+        let is_editable = !is_from_macro && !file.text(span).contains(['\n', '\r']);
+        is_editable.then_some(DirectiveEdit { construct, span, old_clause: old })
     }
 
     fn suggestion(&self, file: &ParallelFile<'_>, advice: &[&ClauseAdvice]) -> Suggestion {

@@ -90,12 +90,9 @@ impl<'n, 'f, 't> ConflictFinder<'n, 'f, 't> {
             let first = AccessInstance::new(&self.invariance, pair[0], start, false, first_reversed)?;
             let second = AccessInstance::new(&self.invariance, pair[1], start, true, second_reversed)?;
             let Some(same_element) = same_element(&first, &second) else { continue };
-            let condition = Condition::all([
-                first.domain()?,
-                second.domain()?,
-                same_element,
-                concurrency_condition(&first, &second, concurrency)?,
-            ]);
+            let (first_domain, second_domain) = (first.domain()?, second.domain()?);
+            let is_concurrent = concurrency_condition(&first, &second, concurrency)?;
+            let condition = Condition::all([first_domain, second_domain, same_element, is_concurrent]);
             let Satisfiable::Model(model) = self.solver.satisfiable(&condition) else { continue };
             let mut iterations = [first.format_iteration(&model), second.format_iteration(&model)];
             if std::ptr::eq(pair[0].access, pair[1].access) {
@@ -145,17 +142,14 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
         invariance: &'a Invariance<'a, 'f, 't>,
         access: ParallelAccess<'a>,
         start: StatementId,
-        is_twin: bool,
+        is_second: bool,
         is_reversed: bool,
     ) -> Option<Self> {
         let unit = invariance.nest.unit;
-        let (counters, steps, ranges) = (FxHashMap::default(), Vec::new(), Vec::new());
-        let mut execution =
-            AccessInstance { invariance, unit, access, is_second: is_twin, counters, unbounded_counts: steps, ranges };
-        let loops: Vec<AccessLoopId> = unit
-            .loop_and_ancestors(access.access.innermost_loop)
-            .filter(|&id| unit.loops[id].header >= start)
-            .collect();
+        let (counters, unbounded_counts, ranges) = Default::default();
+        let mut execution = AccessInstance { invariance, unit, access, is_second, counters, unbounded_counts, ranges };
+        let enclosing = unit.loop_and_ancestors(access.access.innermost_loop);
+        let loops: Vec<AccessLoopId> = enclosing.filter(|&id| unit.loops[id].header >= start).collect();
         if !access.loops.iter().all(|id| loops.contains(id) && unit.loops[*id].counter.is_some()) {
             return None;
         }
@@ -197,10 +191,8 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
             self.ranges.push(Condition::at_most(&variable_term(own_variable), &constant(MAX_CONFLICT_ITERATION))?);
             // A length such as `min(n, 4)` cannot be large.
             if is_parallel && length.atoms().all(|atom| matches!(atom, Atom::SymbolicVariable(_))) {
-                self.ranges.push(Condition::at_most(
-                    &constant(LONG_LOOP_ITERATIONS.checked_mul(step.checked_abs()?)?),
-                    &length,
-                )?);
+                let long = constant(LONG_LOOP_ITERATIONS.checked_mul(step.checked_abs()?)?);
+                self.ranges.push(Condition::at_most(&long, &length)?);
             }
         }
         // A limit that each iteration computes may be the size of a block, so at most two iterations are assumed.
@@ -293,11 +285,8 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
         };
         let values =
             self.counter_values().filter(|(counter, _)| counter.step.is_some()).filter_map(|(counter, value)| {
-                Some(format!(
-                    "{} = {}",
-                    self.unit.value_info(counter.variable).text,
-                    self.unit.term_text(&substitute(value, &number)?)
-                ))
+                let name = &self.unit.value_info(counter.variable).text;
+                Some(format!("{name} = {}", self.unit.term_text(&substitute(value, &number)?)))
             });
         values.collect::<Vec<_>>().join(", ")
     }
@@ -331,19 +320,14 @@ fn same_element(first: &AccessInstance<'_, '_, '_>, second: &AccessInstance<'_, 
     let (left, right) = (&first.access.access.subscripts, &second.access.access.subscripts);
     let mut parts = Vec::new();
     for (first_subscript, second_subscript) in left.iter().zip(right) {
-        let (first_bounds, second_bounds) = (first.bounds(first_subscript)?, second.bounds(second_subscript)?);
-        if first_bounds == [None, None] || second_bounds == [None, None] {
+        let ([low, high], [from, to]) = (&first.bounds(first_subscript)?, &second.bounds(second_subscript)?);
+        if low.is_none() && high.is_none() || from.is_none() && to.is_none() {
             continue;
         }
-        if !is_decided(&first_bounds[0], &second_bounds[0]) && !is_decided(&first_bounds[1], &second_bounds[1]) {
+        if !is_decided(low, from) && !is_decided(high, to) {
             return None;
         }
-        for (lower, upper) in [
-            (&first_bounds[0], &second_bounds[1]),
-            (&second_bounds[0], &first_bounds[1]),
-            (&first_bounds[0], &first_bounds[1]),
-            (&second_bounds[0], &second_bounds[1]),
-        ] {
+        for (lower, upper) in [(low, to), (from, high), (low, high), (from, to)] {
             if let (Some(lower), Some(upper)) = (lower, upper) {
                 parts.push(Condition::at_most(lower, upper)?);
             }
@@ -359,11 +343,9 @@ fn concurrency_condition(
     concurrency: Concurrency,
 ) -> Option<Condition> {
     let mut pairs = first.counter_values().zip(second.counter_values());
-    let steps = |first_counter: &LoopCounter, second_counter: &LoopCounter| {
-        difference(
-            &variable_term(second.instance_variable(second_counter.variable)),
-            &variable_term(first.instance_variable(first_counter.variable)),
-        )
+    let steps = |left: &LoopCounter, right: &LoopCounter| {
+        let (earlier, later) = (first.instance_variable(left.variable), second.instance_variable(right.variable));
+        difference(&variable_term(later), &variable_term(earlier))
     };
     match concurrency {
         Concurrency::Any => Some(Condition::True),

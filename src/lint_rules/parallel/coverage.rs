@@ -55,15 +55,9 @@ impl<'a, 'n, 'f, 't> VariableFlow<'a, 'n, 'f, 't> {
     pub(super) fn is_set_by_every_iteration(&mut self) -> bool {
         let accesses = self.accesses_inside();
         let (Some(&id), Some(&first)) = (self.construct.loops.last(), accesses.first()) else { return false };
-        let (innermost, body) = (Some(id), &self.nest.unit.loops[id]);
+        let (statement, guard) = (self.nest.unit.loops[id].last, self.nest.unit.loops[id].guard.clone());
         let subscripts = vec![AccessSubscript::Range(SymbolicRange::default()); first.subscripts.len()];
-        let at_end = DataAccess {
-            statement: body.last,
-            subscripts,
-            innermost_loop: innermost,
-            guard: body.guard.clone(),
-            ..first.clone()
-        };
+        let at_end = DataAccess { statement, subscripts, innermost_loop: Some(id), guard, ..first.clone() };
         self.is_covered(&at_end, &accesses, &Condition::True)
     }
 
@@ -72,11 +66,8 @@ impl<'a, 'n, 'f, 't> VariableFlow<'a, 'n, 'f, 't> {
         let (nest, file, variable) = (self.nest, self.nest.file, self.variable);
         let (statements, bounds) = (&self.construct.statements, &file.tree.units[nest.unit_id]);
         let enclosing_loop = nest.unit.points(statements.start).first().and_then(|point| point.innermost_loop);
-        let first_reachable = nest
-            .unit
-            .loop_and_ancestors(enclosing_loop)
-            .last()
-            .map_or(statements.end - 1, |id| nest.unit.loops[id].header);
+        let outermost = nest.unit.loop_and_ancestors(enclosing_loop).last();
+        let first_reachable = outermost.map_or(statements.end - 1, |id| nest.unit.loops[id].header);
         if !file.accesses.procedures.is_local(nest.unit_id, variable)
             || variable.is_dummy
             || variable.is_result

@@ -9,7 +9,7 @@ use camfort_semantics::values::accesses::{
 use camfort_source::Span;
 use camfort_syntax::directives::DirectiveLeaf::{Kernels, Parallel, Serial, Target};
 use camfort_syntax::directives::{Clause, DirectiveApi};
-use camfort_syntax::{ArgumentValue, Expression, StatementId};
+use camfort_syntax::{ArgumentValue, Expression};
 
 use super::nest::ConstructNest;
 use super::reasons::ParallelReason;
@@ -33,17 +33,15 @@ pub(super) fn findings(nest: &ConstructNest<'_, '_>) -> Vec<Finding> {
     if bounds.is_empty() {
         return Vec::new();
     }
-    let probes: Vec<(StatementId, &Expression)> = bounds
-        .iter()
-        .map(|bound| (nest.constructs[bound.construct_index].statements.start, bound.expression))
-        .collect();
+    let start = |bound: &SectionBound<'_>| nest.constructs[bound.construct_index].statements.start;
+    let probes = Vec::from_iter(bounds.iter().map(|bound| (start(bound), bound.expression)));
     let (unit, values) = nest.file.accesses.unit_with_values(nest.unit_id, &probes);
     let mut findings = Vec::new();
     let mut reported = None;
     for (bound, value) in bounds.iter().zip(values) {
         let Some(value) = value.filter(|_| reported != Some(bound.section_span)) else { continue };
         if let Some(finding) =
-            bound.outside_array_finding(nest, &unit, &value).or_else(|| bound.too_small_finding(nest, &unit, &value))
+            bound.too_large_finding(nest, &unit, &value).or_else(|| bound.too_small_finding(nest, &unit, &value))
         {
             findings.push(finding);
             reported = Some(bound.section_span);
@@ -104,12 +102,7 @@ impl SectionBound<'_> {
         finding
     }
 
-    fn outside_array_finding(
-        &self,
-        nest: &ConstructNest<'_, '_>,
-        unit: &UnitAccesses,
-        value: &Term,
-    ) -> Option<Finding> {
+    fn too_large_finding(&self, nest: &ConstructNest<'_, '_>, unit: &UnitAccesses, value: &Term) -> Option<Finding> {
         let declared = unit.bounds.get(&self.symbol)?.get(self.dimension)?;
         self.matching_bound(declared).filter(|declared| self.is_beyond(value, declared))?;
         let message = format!("The section '{}' exceeds the bounds of its array", nest.file.text(self.section_span));
@@ -139,7 +132,7 @@ impl SectionBound<'_> {
             let Some(extreme_index) = self.matching_bound(&hull).filter(|index| self.is_beyond(index, value)) else {
                 continue;
             };
-            if !self.may_exceed_bound(nest, unit, access, value) {
+            if !self.may_exceed(nest, unit, access, value) {
                 continue;
             }
             let (section, clause) = (file.text(self.section_span), self.clause.name.to_uppercase());
@@ -160,46 +153,31 @@ impl SectionBound<'_> {
     fn is_mapped_elsewhere(&self, nest: &ConstructNest<'_, '_>) -> bool {
         let (file, construct) = (nest.file, &nest.constructs[self.construct_index]);
         let name = file.resolved.symbol(self.symbol).name;
-        let enclosing_directives =
-            nest.ancestors(Some(self.construct_index)).filter_map(|index| nest.constructs[index].directive);
-        let before = nest
-            .directives_in(&(file.tree.units[nest.unit_id].first..construct.statements.start))
-            .map(|(_, directive)| directive);
-        let persistent_directives =
-            before.filter(|directive| directive.name().ends_with("enter data") || directive.name() == "declare");
-        let mut items = enclosing_directives
-            .chain(persistent_directives)
-            .flat_map(|directive| &directive.clauses)
-            .flat_map(Clause::references);
+        let enclosing = nest.ancestors(Some(self.construct_index)).filter_map(|index| nest.constructs[index].directive);
+        let before = nest.directives_in(&(file.tree.units[nest.unit_id].first..construct.statements.start));
+        let before = before.map(|(_, directive)| directive);
+        let persistent = before.filter(|other| other.name().ends_with("enter data") || other.name() == "declare");
+        let mut items = enclosing.chain(persistent).flat_map(|other| &other.clauses).flat_map(Clause::references);
         items.any(|item| item.parts[0].name.name == name && item.parts[0].name.span.start != self.section_span.start)
     }
 
     /// Tests whether the guards and the steps of the loops allow an access to go beyond the bound.
-    fn may_exceed_bound(
-        &self,
-        nest: &ConstructNest<'_, '_>,
-        unit: &UnitAccesses,
-        access: &DataAccess,
-        bound: &Term,
-    ) -> bool {
+    fn may_exceed(&self, nest: &ConstructNest<'_, '_>, unit: &UnitAccesses, access: &DataAccess, bound: &Term) -> bool {
         let index = match &access.subscripts[self.dimension] {
             AccessSubscript::Index(index) => Some(index),
             AccessSubscript::Range(range) => self.matching_bound(range),
             AccessSubscript::Within(_) => None,
         };
-        let out_of_bounds =
-            index.and_then(
-                |index| if self.is_upper { Condition::less(bound, index) } else { Condition::less(index, bound) },
-            );
+        let ordered = index.map(|index| if self.is_upper { (bound, index) } else { (index, bound) });
+        let out_of_bounds = ordered.and_then(|(low, high)| Condition::less(low, high));
         let is_data =
             |variable| unit.value_info(variable).origin != ValueOrigin::Counter && !unit.is_fixed_in(variable, None);
-        let has_unit_steps = unit
-            .loop_and_ancestors(access.innermost_loop)
-            .all(|id| unit.loops[id].counter.as_ref().is_none_or(|counter| matches!(counter.step, Some(1 | -1))));
+        let mut loops = unit.loop_and_ancestors(access.innermost_loop);
+        let has_unit_steps =
+            loops.all(|id| unit.loops[id].counter.as_ref().is_none_or(|counter| matches!(counter.step, Some(1 | -1))));
         has_unit_steps
             && !access.guard.any_variable(&mut { is_data })
-            && out_of_bounds.is_some_and(|out_of_bounds| {
-                nest.file.solver().is_possible(&[unit.execution_condition(access), out_of_bounds])
-            })
+            && out_of_bounds
+                .is_some_and(|test| nest.file.solver().is_possible(&[unit.execution_condition(access), test]))
     }
 }

@@ -73,9 +73,8 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
         }
         // A lock that no call releases may be released implicitly, as by a final procedure.
         for start in locks {
-            effects
-                .locked_ranges
-                .extend(nest.innermost_construct(start).map(|index| start..nest.constructs[index].statements.end));
+            let range = nest.innermost_construct(start).map(|index| start..nest.constructs[index].statements.end);
+            effects.locked_ranges.extend(range);
         }
         effects
     }
@@ -106,7 +105,7 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
 
     fn add_statement(&mut self, statement: StatementId, calls: &[RegionCall<'t>]) {
         let (tree, resolved) = (self.nest.file.tree, self.nest.file.resolved);
-        let kind = &tree.statements[statement].kind;
+        let (kind, procedures) = (&tree.statements[statement].kind, &self.nest.file.accesses.procedures);
         // The access layer does not show substring ranges, image selectors or the subscripts of unknown components.
         let mut unclear = Vec::new();
         walk_references(&tree.names, kind, &mut |reference, _| {
@@ -119,13 +118,7 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
         });
         // A defined assignment may protect its target, or write only a part of it.
         if let StatementKind::Assignment { target, .. } = kind.executed_statement()
-            && self
-                .nest
-                .file
-                .accesses
-                .procedures
-                .implicit_effects(statement..=statement)
-                .contains(&(statement, ImplicitEffect::Call))
+            && procedures.implicit_effects(statement..=statement).contains(&(statement, ImplicitEffect::Call))
             && resolved.type_of(tree, statement, target).is_some_and(|type_| type_.derived().is_some())
         {
             unclear.push(target.parts[0].name.span.start);
@@ -159,11 +152,8 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
         }
         let mut data = access.clone();
         if !access.kind.may_write() {
-            return (access.kind == AccessKind::Read).then_some(CertainAccess {
-                data,
-                callee_write: None,
-                is_hidden: false,
-            });
+            let is_read = access.kind == AccessKind::Read;
+            return is_read.then_some(CertainAccess { data, callee_write: None, is_hidden: false });
         }
         let callee = callees::dummy_write(file, call, position);
         if access.kind == AccessKind::MayWrite {

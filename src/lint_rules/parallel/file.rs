@@ -42,16 +42,8 @@ impl<'t> ParallelFile<'t> {
         }
         let (view, resolved, accesses) = (file.view, file.names(), file.accesses());
         let (threadprivate, locks) = (Threadprivate::new(view, &directives), LockEffects::default());
-        Some(ParallelFile {
-            view,
-            tree,
-            resolved,
-            directives,
-            accesses,
-            threadprivate,
-            locks,
-            solver_answers: Arc::default(),
-        })
+        let solver_answers = Arc::default();
+        Some(ParallelFile { view, tree, resolved, directives, accesses, threadprivate, locks, solver_answers })
     }
 
     /// Returns a solver with its own work limit.
@@ -91,11 +83,8 @@ impl<'t> ParallelFile<'t> {
     /// branches are all read, this applies to all text.
     pub(super) fn is_in_inactive_text(&self, word: &str, search_span: Span) -> bool {
         let source = &self.tree.source;
-        let branches = source
-            .inactive_spans
-            .iter()
-            .copied()
-            .filter(|span| (search_span.start..search_span.end).contains(&span.start));
+        let inactive = source.inactive_spans.iter().copied();
+        let branches = inactive.filter(|span| (search_span.start..search_span.end).contains(&span.start));
         let texts = branches.chain(source.is_fypp.then_some(search_span)).map(|span| source.texts.bytes(span));
         let mut words = texts.flat_map(camfort_source::words);
         words.any(|candidate| candidate.eq_ignore_ascii_case(word.as_bytes()))
@@ -135,7 +124,6 @@ impl<'t> ParallelFile<'t> {
     }
 }
 
-/// Returns the header of a DO CONCURRENT statement.
 pub(super) fn concurrent_header(kind: &StatementKind) -> Option<&ConcurrentHeader> {
     if let StatementKind::Do { control: DoControl::Concurrent(header), .. } = kind { Some(header) } else { None }
 }

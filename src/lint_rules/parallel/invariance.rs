@@ -39,24 +39,18 @@ impl<'n, 'f, 't> Invariance<'n, 'f, 't> {
             access.kind.may_change() && !(access.is_by_callee && is_shared())
         });
         let certain_writes = effects.accesses_in(&construct.statements).iter().filter(|access| access.is_write());
-        let mut changed: FxHashMap<SymbolId, Vec<Vec<Name>>> = FxHashMap::default();
+        let mut changed_components: FxHashMap<SymbolId, Vec<Vec<Name>>> = FxHashMap::default();
         for ArrayKey { symbol, components } in
             possible.chain(certain_writes.map(|write| &write.data)).map(|access| &access.variable)
         {
-            let component_paths = changed.entry(*symbol).or_default();
+            let component_paths = changed_components.entry(*symbol).or_default();
             if !component_paths.contains(components) {
                 component_paths.push(components.clone());
             }
         }
         let entry = nest.unit.points(construct.statements.start).first();
-        let entry = entry.map_or(Condition::True, |point| point.guard.clone());
-        Invariance {
-            nest,
-            construct,
-            entry_condition: entry,
-            changed_components: changed,
-            representatives: RefCell::default(),
-        }
+        let entry_condition = entry.map_or(Condition::True, |point| point.guard.clone());
+        Invariance { nest, construct, entry_condition, changed_components, representatives: RefCell::default() }
     }
 
     /// Tests whether a variable may have different values for different threads or iterations.
@@ -89,19 +83,16 @@ impl<'n, 'f, 't> Invariance<'n, 'f, 't> {
         if operands.is_empty() || operands.iter().any(|operand| self.is_changed(operand)) {
             return None;
         }
-        Some(if is_in_loop {
-            *self.representatives.borrow_mut().entry((text, operands)).or_insert(variable)
-        } else {
-            variable
-        })
+        if !is_in_loop {
+            return Some(variable);
+        }
+        Some(*self.representatives.borrow_mut().entry((text, operands)).or_insert(variable))
     }
 
     /// Returns the conjuncts of an access's guard that come from tests inside the construct.
     pub(super) fn inner_tests<'c>(&'c self, guard: &'c Condition) -> impl Iterator<Item = &'c Condition> {
-        guard
-            .conjuncts()
-            .iter()
-            .filter(|test| **test != Condition::True && !self.entry_condition.conjuncts().contains(test))
+        let tests = guard.conjuncts().iter();
+        tests.filter(|test| **test != Condition::True && !self.entry_condition.conjuncts().contains(test))
     }
 
     /// Returns the conjuncts of a guard that are the same for all iterations. Each variable is replaced by its

@@ -106,7 +106,7 @@ impl LoopParallelism {
     /// compiler decides.
     fn new(nest: &ConstructNest<'_, '_>, index: usize) -> Option<LoopParallelism> {
         let construct = &nest.constructs[index];
-        let default_kind = LoopParallelism {
+        let plain = LoopParallelism {
             binding_construct: index,
             sharing: ImplicitSharing::Private,
             concurrency: Concurrency::Different,
@@ -114,7 +114,7 @@ impl LoopParallelism {
         };
         let has_any = |names: &[&str]| names.iter().any(|name| construct.clause(name).is_some());
         match nest.api {
-            None => Some(default_kind),
+            None => Some(plain),
             Some(DirectiveApi::OpenAcc) => {
                 let compute = nest.find_enclosing(Some(index), &[Parallel, Kernels, Serial]);
                 let is_asserted = match compute.map(|compute| &nest.constructs[compute]) {
@@ -125,16 +125,12 @@ impl LoopParallelism {
                     None => has_any(&["gang", "worker", "vector"]),
                 };
                 let is_outermost = nest.find_enclosing(construct.parent, &[Loop]).is_none() || has_any(&["gang"]);
-                let binding = compute.filter(|_| is_outermost).unwrap_or(index);
+                let binding_construct = compute.filter(|_| is_outermost).unwrap_or(index);
                 let sharing =
                     if compute.is_some() { ImplicitSharing::PrivateScalars } else { ImplicitSharing::Unknown };
                 let is_serial = has_any(&["seq", "auto"])
                     || compute.is_some_and(|compute| is_serial_on_device(nest, compute, index));
-                (is_asserted && !is_serial).then_some(LoopParallelism {
-                    binding_construct: binding,
-                    sharing,
-                    ..default_kind
-                })
+                (is_asserted && !is_serial).then_some(LoopParallelism { binding_construct, sharing, ..plain })
             }
             Some(DirectiveApi::OpenMp) if construct.has_any_leaf(&[Do, Loop, Distribute, Taskloop]) => {
                 let leaves: &[_] = if construct.has_any_leaf(&[Distribute]) { &[Teams] } else { &[Parallel, Teams] };
@@ -143,7 +139,7 @@ impl LoopParallelism {
                 // The threads of a single team still divide the loop of DISTRIBUTE PARALLEL DO.
                 let team = if construct.has_any_leaf(&[Parallel]) && !is_across_teams { Some(index) } else { team };
                 let is_task = construct.has_any_leaf(&[Taskloop]);
-                let binding = team.filter(|_| !is_task).unwrap_or(index);
+                let binding_construct = team.filter(|_| !is_task).unwrap_or(index);
                 let sharing =
                     if team.is_some() || is_task { ImplicitSharing::Shared } else { ImplicitSharing::Unknown };
                 let is_doacross = construct.clause("ordered").is_some_and(|clause| !clause.items.is_empty());
@@ -151,12 +147,7 @@ impl LoopParallelism {
                     || has_any(&["bind"])
                     || is_task && is_switched_off(nest, index, Taskloop)
                     || team.is_some_and(|team| has_one_thread(nest, team));
-                (!is_sequential).then_some(LoopParallelism {
-                    binding_construct: binding,
-                    sharing,
-                    is_across_teams,
-                    ..default_kind
-                })
+                (!is_sequential).then_some(LoopParallelism { binding_construct, sharing, is_across_teams, ..plain })
             }
             Some(DirectiveApi::OpenMp) => {
                 let safe_length = match construct.clause("safelen") {
@@ -165,7 +156,7 @@ impl LoopParallelism {
                 };
                 let (sharing, concurrency) = (ImplicitSharing::PrivateScalars, Concurrency::Later(safe_length));
                 (construct.has_any_leaf(&[Simd]) && construct.loops.len() == 1 && !is_switched_off(nest, index, Simd))
-                    .then_some(LoopParallelism { sharing, concurrency, ..default_kind })
+                    .then_some(LoopParallelism { sharing, concurrency, ..plain })
             }
         }
     }
@@ -185,7 +176,7 @@ impl<'f> ParallelLoop<'_, '_, 'f, '_> {
         let is_implicitly_private = self.is_implicitly_private(&accesses[0].data);
         let mut worst: Option<AdvisedFinding> = None;
         for (position, &write) in accesses.iter().enumerate().filter(|(_, access)| access.is_write()) {
-            let finding = match self.find_conflict(&write.data, &write.data, Concurrency::Different) {
+            let finding = match self.find_conflict([&write.data; 2], Concurrency::Different) {
                 Some(_) if is_implicitly_private && self.is_set_first(write.data.variable.symbol) => return None,
                 Some(conflict) => self.shared_write(accesses, write, &conflict, is_implicitly_private),
                 None => self.dependence(accesses, position, is_implicitly_private).map(AdvisedFinding::from),
@@ -225,13 +216,8 @@ impl<'f> ParallelLoop<'_, '_, 'f, '_> {
             || first.is_none_or(|first| first.is_by_callee || !first.kind.may_read())
     }
 
-    fn find_conflict(
-        &mut self,
-        first: &DataAccess,
-        second: &DataAccess,
-        concurrency: Concurrency,
-    ) -> Option<ElementConflict> {
-        let pair = [first, second].map(|access| ParallelAccess { access, loops: &self.construct.loops });
+    fn find_conflict(&mut self, pair: [&DataAccess; 2], concurrency: Concurrency) -> Option<ElementConflict> {
+        let pair = pair.map(|access| ParallelAccess { access, loops: &self.construct.loops });
         self.finder.find(pair, self.construct.statements.start, concurrency)
     }
 
@@ -256,29 +242,23 @@ impl<'f> ParallelLoop<'_, '_, 'f, '_> {
         Some(shared.finding(shared.reason().or(is_tolerated.then_some(ParallelReason::CompilerMayPrivatise))))
     }
 
-    /// Returns the most certain conflict of one write with another access.
-    fn dependence(
-        &mut self,
-        accesses: &[&CertainAccess<'f>],
-        position: usize,
-        is_implicitly_private: bool,
-    ) -> Option<Finding> {
+    /// Returns the most certain conflict of one write with another access. `is_private` means implicitly private.
+    fn dependence(&mut self, accesses: &[&CertainAccess<'f>], position: usize, is_private: bool) -> Option<Finding> {
         let write = accesses[position];
         let mut worst: Option<(Option<ParallelReason>, &CertainAccess<'f>, ElementConflict)> = None;
-        for (other_position, &other_access) in accesses.iter().enumerate().filter(|&(index, _)| index != position) {
+        for (other_position, &other) in accesses.iter().enumerate().filter(|&(index, _)| index != position) {
             let is_own_value = || {
                 let mut before = accesses[..other_position].iter();
-                other_access.is_write()
-                    || before
-                        .any(|earlier| earlier.is_write() && earlier.data.subscripts == other_access.data.subscripts)
+                other.is_write()
+                    || before.any(|earlier| earlier.is_write() && earlier.data.subscripts == other.data.subscripts)
             };
-            if self.is_protected(write) && self.is_protected(other_access) || is_implicitly_private && is_own_value() {
+            if self.is_protected(write) && self.is_protected(other) || is_private && is_own_value() {
                 continue;
             }
             // SIMD keeps the order of statements, so only a dependence from a later to an earlier access is broken.
             let is_swapped = self.kind.concurrency != Concurrency::Different && position < other_position;
-            let (first, second) = if is_swapped { (other_access, write) } else { (write, other_access) };
-            let Some(mut conflict) = self.find_conflict(&first.data, &second.data, self.kind.concurrency) else {
+            let (first, second) = if is_swapped { (other, write) } else { (write, other) };
+            let Some(mut conflict) = self.find_conflict([&first.data, &second.data], self.kind.concurrency) else {
                 continue;
             };
             if is_swapped {
@@ -289,34 +269,33 @@ impl<'f> ParallelLoop<'_, '_, 'f, '_> {
                 (conflict.is_data_dependent, ParallelReason::DataCondition),
                 (write.data.is_masked, ParallelReason::MaskedWrite),
                 (self.is_protected(write), ParallelReason::ProtectedWrite),
-                (write.data.is_by_callee || other_access.data.is_by_callee, ParallelReason::AccessInCallee),
-                (other_access.is_write(), ParallelReason::TwoWrites),
-                (other_access.data.is_masked, ParallelReason::MaskedRead),
+                (write.data.is_by_callee || other.data.is_by_callee, ParallelReason::AccessInCallee),
+                (other.is_write(), ParallelReason::TwoWrites),
+                (other.data.is_masked, ParallelReason::MaskedRead),
             ]);
-            if worst.as_ref().is_none_or(|(worst_reason, ..)| {
-                severity_limit(worst_reason.as_ref()) < severity_limit(reason.as_ref())
-            }) {
-                worst = Some((reason, other_access, conflict));
+            let severity = severity_limit(reason.as_ref());
+            if worst.as_ref().is_none_or(|(earlier, ..)| severity_limit(earlier.as_ref()) < severity) {
+                worst = Some((reason, other, conflict));
             }
         }
-        worst.map(|(reason, other_access, conflict)| self.dependence_finding(reason, write, other_access, &conflict))
+        worst.map(|(reason, other, conflict)| self.dependence_finding(reason, write, other, &conflict))
     }
 
     fn dependence_finding(
         &self,
         reason: Option<ParallelReason>,
         write: &CertainAccess<'_>,
-        other_access: &CertainAccess<'_>,
+        other: &CertainAccess<'_>,
         conflict: &ElementConflict,
     ) -> Finding {
         let file = self.effects.nest.file;
-        let (name, verb) = (file.variable_name(&write.data), if other_access.is_write() { "writes" } else { "reads" });
+        let (name, verb) = (file.variable_name(&write.data), if other.is_write() { "writes" } else { "reads" });
         let part = if write.data.subscripts.is_empty() { "" } else { "an element of " };
         let message = format!("One parallel iteration writes {part}'{name}' that another iteration {verb}");
         let mut finding = file.finding(&LOOP_CARRIED_DEPENDENCE, reason, (write.data.statement, &name), message);
         let [writer, accessor] =
             conflict.iterations.each_ref().map(|text| format!("iteration {text}").trim_end().to_owned());
-        finding.blame(file.location(other_access.data.span), format!("{accessor} {verb} it"));
+        finding.blame(file.location(other.data.span), format!("{accessor} {verb} it"));
         finding.cite(file.location(write.data.span), format!("{writer} writes it"));
         finding.cite(file.location(self.construct.span), "the iterations may run in any order");
         let offset = |(left, right): (&AccessSubscript, &AccessSubscript)| match (left, right) {
@@ -326,12 +305,11 @@ impl<'f> ParallelLoop<'_, '_, 'f, '_> {
             _ => (left == right).then(|| "0".to_owned()),
         };
         let offsets: Option<Vec<String>> =
-            write.data.subscripts.iter().zip(&other_access.data.subscripts).map(offset).collect();
+            write.data.subscripts.iter().zip(&other.data.subscripts).map(offset).collect();
         if let Some(offsets) = offsets.filter(|offsets| offsets.iter().any(|offset| offset != "0")) {
-            finding.add_remark(format!(
-                "The loop {verb} '{name}' at offset ({}) from the element that it writes",
-                offsets.join(", ")
-            ));
+            let offsets = offsets.join(", ");
+            finding
+                .add_remark(format!("The loop {verb} '{name}' at offset ({offsets}) from the element that it writes"));
         }
         finding.set_help("write the new values to another array, or run this loop in order");
         finding

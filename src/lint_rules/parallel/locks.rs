@@ -35,32 +35,19 @@ pub(super) struct CallingFile<'a> {
 impl LockEffects {
     /// Returns the effect of a call, or `None` if the call is not known to leave a lock set or unset.
     pub(super) fn call_effect(&self, file: CallingFile<'_>, id: StatementId, call: &Reference) -> Option<LockEffect> {
-        self.nested_call_effect(file, id, call, 0)
+        self.effect_at(file, id, call, 0)
     }
 
-    fn nested_call_effect(
-        &self,
-        file: CallingFile<'_>,
-        id: StatementId,
-        call: &Reference,
-        depth: usize,
-    ) -> Option<LockEffect> {
+    fn effect_at(&self, file: CallingFile<'_>, id: StatementId, call: &Reference, depth: usize) -> Option<LockEffect> {
         match file.procedures.tree.names.text(call.parts.last()?.name.name) {
             "omp_set_lock" | "omp_set_nest_lock" | "omp_test_lock" | "omp_test_nest_lock" => Some(LockEffect::Acquires),
             "omp_unset_lock" | "omp_unset_nest_lock" => Some(LockEffect::Releases),
             _ if limits::reached!(MAX_DEPTH, depth >= MAX_DEPTH) => None,
-            _ => callees(file.procedures, id, call)
-                .into_iter()
-                .find_map(|callee| self.procedure_effect(file, callee, depth)),
+            _ => callees(file.procedures, id, call).iter().find_map(|&callee| self.callee_effect(file, callee, depth)),
         }
     }
 
-    fn procedure_effect(
-        &self,
-        file: CallingFile<'_>,
-        callee: ProcedureLocation<'_>,
-        depth: usize,
-    ) -> Option<LockEffect> {
+    fn callee_effect(&self, file: CallingFile<'_>, callee: ProcedureLocation<'_>, depth: usize) -> Option<LockEffect> {
         let key = match callee {
             ProcedureLocation::ThisFile(unit) => (file.view.path().to_path_buf(), file.procedures.tree.unit_path(unit)),
             ProcedureLocation::OtherFile { file, module, name } => (file.to_path_buf(), format!("{}::{name}", module?)),
@@ -89,7 +76,7 @@ impl LockEffects {
         for &id in file.procedures.statements(unit) {
             walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
                 if access == Access::Called || reference.parts.last().is_some_and(|last| !last.lists.is_empty()) {
-                    effects.extend(self.nested_call_effect(file, id, reference, depth));
+                    effects.extend(self.effect_at(file, id, reference, depth));
                 }
             });
         }

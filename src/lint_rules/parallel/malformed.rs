@@ -8,7 +8,6 @@ use super::file::ParallelFile;
 use super::reasons::ParallelReason;
 use super::rules::MALFORMED_DIRECTIVE;
 
-/// Returns the findings on the directives of a file.
 pub(super) fn findings(file: &ParallelFile<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     // The template may supply any part of a directive.

@@ -60,7 +60,6 @@ impl<'f> ParallelConstruct<'f> {
         self.directive.into_iter().chain(self.end_directive).find_map(|directive| directive.clause(name))
     }
 
-    /// Tests whether a variable is the counter of a loop of the construct.
     pub(super) fn is_counter(&self, symbol: SymbolId) -> bool {
         self.counters.contains(&symbol)
     }
@@ -121,9 +120,8 @@ impl<'f, 't> ConstructNest<'f, 't> {
             let has_directive =
                 || directives.regions[regions.clone()].iter().any(|region| region.statements.start == statement);
             if let Some(header) = concurrent_header(&tree.statements[statement].kind).filter(|_| !has_directive()) {
-                concurrent
-                    .get_or_insert_with(|| ConstructNest::empty(file, id, None))
-                    .add_concurrent(statement, header);
+                let nest = concurrent.get_or_insert_with(|| ConstructNest::empty(file, id, None));
+                nest.add_concurrent(statement, header);
             }
         }
         nests.extend(concurrent);
@@ -138,12 +136,7 @@ impl<'f, 't> ConstructNest<'f, 't> {
         ConstructNest { file, unit_id: id, unit: file.accesses.unit(id), api, constructs: Vec::new() }
     }
 
-    fn new_construct(
-        &self,
-        statements: Range<StatementId>,
-        span: Span,
-        parent: Option<usize>,
-    ) -> ParallelConstruct<'f> {
+    fn construct_at(&self, statements: Range<StatementId>, span: Span, parent: Option<usize>) -> ParallelConstruct<'f> {
         let mut counters = FxHashSet::default();
         for inner in self.loops_in(statements.clone()).map(|id| &self.unit.loops[id]) {
             counters.extend(inner.counter.as_ref().map(|counter| counter.symbol));
@@ -151,9 +144,8 @@ impl<'f, 't> ConstructNest<'f, 't> {
             let localities = header.filter(|_| self.api.is_some()).into_iter().flat_map(|header| &header.locality);
             let locals =
                 localities.filter(|locality| self.file.tree.names.text(locality.keyword.name).starts_with("local"));
-            counters.extend(
-                locals.flat_map(|locality| &locality.names).filter_map(|&name| self.file.symbol(inner.header, name)),
-            );
+            let names = locals.flat_map(|locality| &locality.names);
+            counters.extend(names.filter_map(|&name| self.file.symbol(inner.header, name)));
         }
         ParallelConstruct {
             directive: None,
@@ -173,7 +165,7 @@ impl<'f, 't> ConstructNest<'f, 't> {
     fn add_region(&mut self, region: &DirectiveRegion, parent: Option<usize>) {
         let (file, directives) = (self.file, &self.file.directives.all);
         let directive = &directives[region.directive];
-        let mut construct = self.new_construct(region.statements.clone(), directive.span, parent);
+        let mut construct = self.construct_at(region.statements.clone(), directive.span, parent);
         construct.directive = Some(directive);
         construct.end_directive = region.end.map(|end| &directives[end]);
         construct.directives = region.directive..region.end.unwrap_or(region.directive);
@@ -213,11 +205,8 @@ impl<'f, 't> ConstructNest<'f, 't> {
     fn add_concurrent(&mut self, statement: StatementId, header: &ConcurrentHeader) {
         let (file, tree) = (self.file, self.file.tree);
         let Some(last) = tree.construct_of[statement].map(|construct| tree.constructs[construct].last) else { return };
-        let mut construct = self.new_construct(
-            statement..last + 1,
-            tree.statements[statement].span,
-            self.innermost_construct(statement),
-        );
+        let (span, parent) = (tree.statements[statement].span, self.innermost_construct(statement));
+        let mut construct = self.construct_at(statement..last + 1, span, parent);
         construct.loops = self.loops_in(statement..statement + 1).collect();
         for locality in &header.locality {
             if let Some(sharing) = Sharing::from_clause(tree.names.text(locality.keyword.name)) {
@@ -227,7 +216,6 @@ impl<'f, 't> ConstructNest<'f, 't> {
         self.constructs.push(construct);
     }
 
-    /// Returns the loops that start in the given statements.
     pub(super) fn loops_in(&self, statements: Range<StatementId>) -> impl Iterator<Item = AccessLoopId> + use<> {
         let before = |end: StatementId| self.unit.loops.raw.partition_point(|inner| inner.header < end);
         (before(statements.start)..before(statements.end)).map(AccessLoopId::new)
@@ -237,12 +225,10 @@ impl<'f, 't> ConstructNest<'f, 't> {
         if statements.is_empty() { &[] } else { self.unit.accesses_in(statements.start..=statements.end - 1) }
     }
 
-    /// Returns the constructs that can be analysed, with their indices.
     pub(super) fn analysable_constructs(&self) -> impl Iterator<Item = (usize, &ParallelConstruct<'f>)> {
         self.constructs.iter().enumerate().filter(|(_, construct)| construct.is_analysable)
     }
 
-    /// Returns the innermost construct around a statement.
     pub(super) fn innermost_construct(&self, statement: StatementId) -> Option<usize> {
         let last = self.constructs.partition_point(|construct| construct.statements.start <= statement).checked_sub(1);
         self.ancestors(last).find(|&index| self.constructs[index].statements.contains(&statement))
@@ -305,6 +291,12 @@ impl<'f, 't> ConstructNest<'f, 't> {
         let has_own_counters =
             self.api != Some(DirectiveApi::OpenMp) || construct.has_any_leaf(&[Parallel, Teams, Task]);
         (construct.is_counter(symbol) && (has_own_counters || !construct.loops.is_empty())).then_some(true)
+    }
+
+    /// Tests whether a variable is a dummy argument whose last upper bound is unknown.
+    pub(super) fn may_have_assumed_size(&self, symbol: SymbolId) -> bool {
+        let last_bound = self.unit.bounds.get(&symbol).and_then(|bounds| bounds.last());
+        self.file.resolved.symbol(symbol).is_dummy && last_bound.is_some_and(|last| last.upper.is_none())
     }
 
     /// Tests whether a continuation line of a directive in an inactive preprocessor branch may list a variable.

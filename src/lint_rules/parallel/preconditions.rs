@@ -136,10 +136,8 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
     /// Tests whether a clause that stays, on the directive or inside its construct, names the variable.
     fn is_in_other_clause(&self) -> bool {
         let (construct, symbol) = (self.construct, self.advice.symbol);
-        let old = construct
-            .listed_sharing(symbol)
-            .filter(|_| must_leave_clause(construct, symbol))
-            .and_then(|attribute| attribute.listing_clause);
+        let listed = construct.listed_sharing(symbol).filter(|_| must_leave_clause(construct, symbol));
+        let old = listed.and_then(|attribute| attribute.listing_clause);
         let returns_result = |clause: &Clause| {
             matches!(self.advice.clause, NewClause::Reduction(_))
                 && (clause.name == "copy" || clause.name == "map" && matches!(&*clause.modifiers, "" | "tofrom"))
@@ -150,9 +148,8 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
             _ => self.lists_variable(clause) && !returns_result(clause),
         };
         let inner = self.nest.directives_in(&construct.statements).filter(|(id, _)| construct.directives.start < *id);
-        let inner = inner
-            .map(|(_, directive)| directive)
-            .filter(|directive| directive.next_statement < construct.statements.end);
+        let inner = inner.map(|(_, directive)| directive);
+        let inner = inner.filter(|directive| directive.next_statement < construct.statements.end);
         construct.directive.into_iter().flat_map(|directive| &directive.clauses).any(is_obstacle)
             || !self.is_input()
                 && inner.flat_map(|directive| &directive.clauses).any(|clause| self.lists_variable(clause))
@@ -195,8 +192,6 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
     fn can_be_copied(&self) -> bool {
         let (file, variable) = (self.nest.file, self.variable);
         let is_visible = file.resolved.symbol_at(self.construct.statements.start, variable.name);
-        let last_bound = self.nest.unit.bounds.get(&self.advice.symbol).and_then(|bounds| bounds.last());
-        let may_have_assumed_size = variable.is_dummy && last_bound.is_some_and(|last| last.upper.is_none());
         let is_plain_copy = self.advice.clause == NewClause::Private && self.nest.api.is_some();
         // A derived type may have pointer components, a defined assignment or a final procedure.
         let has_intrinsic_type = variable.type_.is_some_and(|type_| type_.bytes().is_some() || type_.is_character());
@@ -204,7 +199,7 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
         is_visible.map(|symbol| canonical_symbol(file.resolved, symbol)) == Some(self.advice.symbol)
             && (has_intrinsic_type || variable.is_pointer)
             && (is_plain_copy || !(variable.is_pointer || variable.is_allocatable))
-            && !(variable.is_optional || may_have_assumed_size)
+            && !(variable.is_optional || self.nest.may_have_assumed_size(self.advice.symbol))
             && !is_in_namelist(file.tree, file.tree.names.text(variable.name))
             && origin.is_none_or(|origin| {
                 origin.file == file.view.path()

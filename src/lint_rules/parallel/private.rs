@@ -20,11 +20,10 @@ use super::reasons::{ParallelReason, first_reason};
 use super::reduction::common_operator;
 use super::rules::{PRIVATE_NOT_INITIALISED, PRIVATE_VALUE_LOST};
 
-/// Returns the findings on the private variables of a unit's constructs.
 pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
     let (nest, file) = (effects.nest, effects.nest.file);
     let mut findings = Vec::new();
-    for (index, construct) in nest.analysable_constructs() {
+    for (construct_index, construct) in nest.analysable_constructs() {
         let mut positions: FxHashMap<SymbolId, usize> = FxHashMap::default();
         let mut variables: Vec<PrivateVariable<'_, '_, '_, '_>> = Vec::new();
         for access in nest.accesses_in(&construct.statements).iter().filter(|access| access.guard != Condition::False) {
@@ -35,11 +34,10 @@ pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
             // The bounds of a loop are evaluated before it makes its copies, but after a team has made them.
             let is_bound =
                 access.statement == construct.statements.start && !construct.loops.is_empty() && access.kind.may_read();
-            if is_bound
-                && !(nest.api == Some(DirectiveApi::OpenMp)
-                    && construct.has_any_leaf(&[Parallel, Teams])
-                    && clause.listing_clause.is_none())
-                || nest.nested_constructs(access.statement, index).any(|inner| has_own_copy(nest, inner, symbol))
+            let is_team = nest.api == Some(DirectiveApi::OpenMp) && construct.has_any_leaf(&[Parallel, Teams]);
+            let mut nested = nest.nested_constructs(access.statement, construct_index);
+            if is_bound && !(is_team && clause.listing_clause.is_none())
+                || nested.any(|inner| has_own_copy(nest, inner, symbol))
             {
                 continue;
             }
@@ -48,7 +46,7 @@ pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
                 variables.push(PrivateVariable {
                     effects,
                     nest,
-                    construct_index: index,
+                    construct_index,
                     symbol,
                     clause,
                     accesses: Vec::new(),
@@ -76,7 +74,7 @@ fn may_precede(
     nest: &ConstructNest<'_, '_>,
     write: &DataAccess,
     read: &DataAccess,
-    statements: &Range<StatementId>,
+    range: &Range<StatementId>,
 ) -> bool {
     let unit = nest.unit;
     let common = unit.common_loop(write.innermost_loop, read.innermost_loop);
@@ -84,7 +82,7 @@ fn may_precede(
         && write.guard.evidently_implies(&read.guard)
         && !read.is_masked;
     unit.cycle_around(read.statement).is_some()
-        || !is_dominated && common.is_some_and(|id| statements.contains(&unit.loops[id].header))
+        || !is_dominated && common.is_some_and(|id| range.contains(&unit.loops[id].header))
 }
 
 /// Returns a read that certainly uses the value that a variable has at the end of a construct.
@@ -134,21 +132,11 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
         let variable = file.resolved.symbol(self.symbol);
         let is_by_default = self.nest.constructs[self.construct_index].listed_sharing(self.symbol).is_none();
         // An array of assumed size is shared whatever the default is.
-        let may_have_assumed_size = variable.is_dummy
-            && self
-                .nest
-                .unit
-                .bounds
-                .get(&self.symbol)
-                .and_then(|bounds| bounds.last())
-                .is_some_and(|last| last.upper.is_none());
+        let may_have_assumed_size = self.nest.may_have_assumed_size(self.symbol);
         let is_set_by_type =
             variable.type_.is_none_or(|type_| type_.derived().is_some()) && !variable.is_dummy && !variable.is_pointer;
-        let has_internal_call = self
-            .effects
-            .calls_in(statements)
-            .iter()
-            .any(|call| call.unit.is_some_and(|unit| file.tree.units[unit].parent == Some(self.nest.unit_id)));
+        let mut callees = self.effects.calls_in(statements).iter().filter_map(|call| call.unit);
+        let has_internal_call = callees.any(|unit| file.tree.units[unit].parent == Some(self.nest.unit_id));
         matches!(variable.kind, SymbolKind::Variable)
             && !(variable.is_doubtful || variable.is_equivalenced || variable.is_volatile || is_set_by_type)
             && !(is_by_default
@@ -162,12 +150,11 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
     fn unused_definition(&self) -> Option<&'f DataAccess> {
         let before =
             self.nest.accesses_in(&(self.nest.file.tree.units[self.nest.unit_id].first..self.statements().start));
-        let last = before
-            .iter()
-            .rfind(|access| access.variable.symbol == self.symbol && access.kind != AccessKind::Inquire)?;
-        let is_copy = self.nest.ancestors(self.nest.innermost_construct(last.statement)).any(|enclosing_construct| {
-            !self.nest.constructs[enclosing_construct].statements.contains(&self.statements().start)
-                && self.nest.privatises(enclosing_construct, self.symbol)
+        let mut own_accesses = before.iter().filter(|access| access.variable.symbol == self.symbol);
+        let last = own_accesses.rfind(|access| access.kind != AccessKind::Inquire)?;
+        let is_copy = self.nest.ancestors(self.nest.innermost_construct(last.statement)).any(|outer| {
+            !self.nest.constructs[outer].statements.contains(&self.statements().start)
+                && self.nest.privatises(outer, self.symbol)
         });
         (last.kind == AccessKind::Write && !is_copy).then_some(last)
     }
@@ -181,17 +168,14 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
             if definition.is_none() && before.iter().any(|write| write.kind.may_write()) {
                 return None;
             }
-            let is_passed_on = after
-                .iter()
-                .take_while(|access| access.statement == read.statement)
-                .any(|access| access.kind.may_write() && access.span == read.span);
+            let mut in_statement = after.iter().take_while(|access| access.statement == read.statement);
+            let is_passed_on = in_statement.any(|access| access.kind.may_write() && access.span == read.span);
             if read.kind == AccessKind::MayRead && is_passed_on {
                 return None;
             }
             let earlier = before.iter().filter(|write| write.kind.may_write());
-            let carried = after
-                .iter()
-                .filter(|write| write.kind.may_write() && may_precede(self.nest, write, read, self.statements()));
+            let later = after.iter().filter(|write| write.kind.may_write());
+            let carried = later.filter(|write| may_precede(self.nest, write, read, self.statements()));
             let writes: Vec<&DataAccess> = earlier.chain(carried).copied().collect();
             if writes.is_empty() && read.kind == AccessKind::Read {
                 let reason = first_reason([
@@ -209,12 +193,8 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
                 return None;
             }
             if self.nest.file.solver().is_possible(&conditions) {
-                return Some(self.uninitialised_finding(
-                    Some(ParallelReason::SetUnderCondition),
-                    read,
-                    Some(definition),
-                    writes.first().copied(),
-                ));
+                let reason = Some(ParallelReason::SetUnderCondition);
+                return Some(self.uninitialised_finding(reason, read, Some(definition), writes.first().copied()));
             }
         }
         None

@@ -20,11 +20,8 @@ pub(super) fn common_operator<'a>(
 /// Returns the operator if an access is part of an assignment that has the form of a reduction.
 fn reduction_operator(nest: &ConstructNest<'_, '_>, access: &DataAccess) -> Option<&'static str> {
     let (file, value) = (nest.file, assigned_value(nest.file, access.statement)?);
-    let mut variable_accesses = nest
-        .unit
-        .accesses_in(access.statement..=access.statement)
-        .iter()
-        .filter(|candidate| candidate.variable == access.variable);
+    let in_statement = nest.unit.accesses_in(access.statement..=access.statement).iter();
+    let mut variable_accesses = in_statement.filter(|other| other.variable == access.variable);
     let (read, write) = (variable_accesses.next()?, variable_accesses.next()?);
     if write.kind != AccessKind::Write || read.subscripts != write.subscripts {
         return None;
@@ -70,11 +67,8 @@ pub(super) fn is_exact_reduction(nest: &ConstructNest<'_, '_>, access: &DataAcce
 }
 
 fn assigned_value<'t>(file: &ParallelFile<'t>, id: StatementId) -> Option<&'t Expression> {
-    if let StatementKind::Assignment { value, .. } = file.tree.statements[id].kind.executed_statement() {
-        Some(value)
-    } else {
-        None
-    }
+    let kind = file.tree.statements[id].kind.executed_statement();
+    if let StatementKind::Assignment { value, .. } = kind { Some(value) } else { None }
 }
 
 fn reduction_identifier(operator: &BinaryOperator) -> Option<&'static str> {

@@ -36,12 +36,8 @@ pub(super) fn is_serial_on_device(nest: &ConstructNest<'_, '_>, compute: usize, 
 /// Tests whether an IF clause that applies to a leaf of a construct is constantly false.
 pub(super) fn is_switched_off(nest: &ConstructNest<'_, '_>, index: usize, leaf: DirectiveLeaf) -> bool {
     let (file, construct) = (nest.file, &nest.constructs[index]);
-    let scope = ConstantScope {
-        view: file.view,
-        names: &file.directives.names,
-        statement: construct.statements.start,
-        depth: 0,
-    };
+    let (view, names) = (file.view, &file.directives.names);
+    let scope = ConstantScope { view, names, statement: construct.statements.start, depth: 0 };
     let is_applicable =
         |clause: &&Clause| clause.name == "if" && (clause.modifiers.is_empty() || clause.has_modifier(leaf.name()));
     let clauses = construct.directive.iter().flat_map(|directive| &directive.clauses).filter(is_applicable);
@@ -89,11 +85,8 @@ impl ConstantScope<'_> {
         if matches!(operator, BinaryOperator::And | BinaryOperator::Or) {
             let decisive = *operator == BinaryOperator::Or;
             let values: Vec<Option<bool>> = operations.operands().map(|operand| self.evaluate(operand)).collect();
-            return if values.contains(&Some(decisive)) {
-                Some(decisive)
-            } else {
-                (!values.contains(&None)).then_some(!decisive)
-            };
+            let is_decided = values.contains(&Some(decisive));
+            return if is_decided { Some(decisive) } else { (!values.contains(&None)).then_some(!decisive) };
         }
         let integer = |operand| self.view.names().integer_constant_with_names(self.names, self.statement, operand);
         let order = integer(&operations.first)?.cmp(&integer(second)?);

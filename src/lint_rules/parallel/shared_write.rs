@@ -88,7 +88,6 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
         nest.file.accesses.procedures.is_local(nest.unit_id, self.variable()) && !self.variable().is_dummy
     }
 
-    /// Tests whether the variable is real or complex.
     fn is_floating_point(&self) -> bool {
         self.variable().type_.is_some_and(|type_| type_.base.is_character_or_floating() && !type_.is_character())
     }
@@ -102,9 +101,8 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
 
     fn may_be_read_later(&self) -> bool {
         let write = &self.write.data;
-        let mut later_accesses =
-            self.effects.nest.unit.accesses.iter().skip_while(|access| access.statement <= write.statement);
-        !self.is_local() || later_accesses.any(|access| access.variable == write.variable && access.kind.may_read())
+        let mut later = self.effects.nest.unit.accesses.iter().skip_while(|access| access.statement <= write.statement);
+        !self.is_local() || later.any(|access| access.variable == write.variable && access.kind.may_read())
     }
 
     /// Tests whether all threads or iterations do the same work, because nothing reads a counter of the construct.
@@ -146,19 +144,13 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
         })
     }
 
-    fn is_needed_later(&self) -> bool {
-        read_after(self.effects, self.construct_index, self.write.data.variable.symbol).is_some()
-    }
-
     /// Tests whether a construct around the write has DEFAULT(NONE), and no clause names the variable.
     fn lacks_required_clause(&self) -> bool {
         let nest = self.effects.nest;
-        let enclosing_constructs = || nest.ancestors(Some(self.construct_index)).map(|index| &nest.constructs[index]);
-        let mut defaults =
-            enclosing_constructs().filter_map(|construct| construct.clause("default")?.references().next());
+        let enclosing = || nest.ancestors(Some(self.construct_index)).map(|index| &nest.constructs[index]);
+        let mut defaults = enclosing().filter_map(|construct| construct.clause("default")?.references().next());
         defaults.any(|word| nest.file.directives.names.text(word.parts[0].name.name) == "none")
-            && enclosing_constructs()
-                .all(|construct| construct.listed_sharing(self.write.data.variable.symbol).is_none())
+            && enclosing().all(|construct| construct.listed_sharing(self.write.data.variable.symbol).is_none())
     }
 
     /// Returns the finding, lowered by `reason` if there is one.
@@ -189,10 +181,8 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
             finding.set_help(format!("make '{name}' an ordinary local variable, or THREADPRIVATE"));
             return finding.into();
         }
-        match nest
-            .ancestors(Some(self.construct_index))
-            .find_map(|index| nest.constructs[index].listed_sharing(site.variable.symbol))
-        {
+        let mut enclosing = nest.ancestors(Some(self.construct_index));
+        match enclosing.find_map(|index| nest.constructs[index].listed_sharing(site.variable.symbol)) {
             Some(attribute) => finding.cite(file.location(attribute.span), "the iterations share this variable"),
             None => finding.cite(file.location(construct.span), format!("no clause names '{name}'")),
         }
@@ -201,16 +191,9 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
         } else {
             "give each iteration its own storage, or protect the accesses"
         });
-        let (construct, symbol) = (self.construct_index, site.variable.symbol);
-        AdvisedFinding {
-            finding,
-            advice: self.missing_clause().map(|clause| ClauseAdvice {
-                construct_index: construct,
-                symbol,
-                name,
-                clause,
-            }),
-        }
+        let (construct_index, symbol) = (self.construct_index, site.variable.symbol);
+        let advice = self.missing_clause().map(|clause| ClauseAdvice { construct_index, symbol, name, clause });
+        AdvisedFinding { finding, advice }
     }
 
     /// Returns the clause that probably removes the race.
@@ -229,9 +212,9 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
         // If all threads fill an array, the loop probably lacks its DO directive.
         let is_local = !nest.file.resolved.symbol(write.variable.symbol).is_dummy
             && (write.subscripts.is_empty() || !nest.constructs[self.construct_index].loops.is_empty());
-        match self.is_needed_later() {
-            true => (can_keep_last && self.accesses[0].is_write()).then_some(NewClause::LastPrivate),
-            false => (is_temporary && is_local).then_some(NewClause::Private),
+        if read_after(self.effects, self.construct_index, write.variable.symbol).is_some() {
+            return (can_keep_last && self.accesses[0].is_write()).then_some(NewClause::LastPrivate);
         }
+        (is_temporary && is_local).then_some(NewClause::Private)
     }
 }

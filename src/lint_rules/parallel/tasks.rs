@@ -53,7 +53,7 @@ struct DeferredTask<'a, 'n, 'f, 't> {
     nest: &'n ConstructNest<'f, 't>,
     construct_index: usize,
     /// The statements from the end of the task construct to the first point that may wait for the task.
-    concurrent_statements: Range<StatementId>,
+    concurrent: Range<StatementId>,
     /// The directives of the later tasks that depend on this task, directly or indirectly.
     successors: Vec<DirectiveId>,
     /// The first statement of the enclosing construct in which a single thread creates the task.
@@ -61,8 +61,8 @@ struct DeferredTask<'a, 'n, 'f, 't> {
 }
 
 impl<'a, 'n, 'f, 't> DeferredTask<'a, 'n, 'f, 't> {
-    fn new(effects: &'a NestEffects<'n, 'f, 't>, index: usize) -> Option<Self> {
-        let (nest, task) = (effects.nest, &effects.nest.constructs[index]);
+    fn new(effects: &'a NestEffects<'n, 'f, 't>, construct_index: usize) -> Option<Self> {
+        let (nest, task) = (effects.nest, &effects.nest.constructs[construct_index]);
         let unit = &nest.file.tree.units[nest.unit_id];
         let outer =
             nest.find_enclosing(task.parent, &[Taskgroup, Single, Master, Masked, Section, Sections, Do, Parallel]);
@@ -93,14 +93,7 @@ impl<'a, 'n, 'f, 't> DeferredTask<'a, 'n, 'f, 't> {
                 break;
             }
         }
-        Some(DeferredTask {
-            effects,
-            nest,
-            construct_index: index,
-            concurrent_statements: concurrent,
-            successors,
-            start: outer.start,
-        })
+        Some(DeferredTask { effects, nest, construct_index, concurrent, successors, start: outer.start })
     }
 
     fn first_conflict(&self) -> Option<Finding> {
@@ -112,7 +105,7 @@ impl<'a, 'n, 'f, 't> DeferredTask<'a, 'n, 'f, 't> {
             nest.find_enclosing(nest.innermost_construct(access.data.statement), &[Task]) == Some(self.construct_index)
         }) {
             let repeated = Some(first).filter(|first| first.data.subscripts.is_empty() && self.is_repeated());
-            for second in repeated.into_iter().chain(self.effects.accesses_in(&self.concurrent_statements)) {
+            for second in repeated.into_iter().chain(self.effects.accesses_in(&self.concurrent)) {
                 if !self.may_conflict(first, second) {
                     continue;
                 }
@@ -120,13 +113,8 @@ impl<'a, 'n, 'f, 't> DeferredTask<'a, 'n, 'f, 't> {
                 let common = nest.unit.common_loop(first.data.innermost_loop, second.data.innermost_loop);
                 let start = common.map_or(self.start, |id| nest.unit.loops[id].header + 1);
                 let Some(conflict) = finder.find(pair, start, Concurrency::Any) else { continue };
-                let mut finding = unordered_finding(
-                    nest,
-                    conflict.is_data_dependent.then_some(ParallelReason::DataCondition),
-                    [first, second],
-                    "a task",
-                    &conflict.iterations,
-                );
+                let reason = conflict.is_data_dependent.then_some(ParallelReason::DataCondition);
+                let mut finding = unordered_finding(nest, reason, [first, second], "a task", &conflict.iterations);
                 finding.cite(nest.file.location(task.span), "nothing waits for this task");
                 finding.set_help("add a TASKWAIT directive, or order the tasks with DEPEND clauses");
                 return Some(finding);
@@ -142,7 +130,7 @@ impl<'a, 'n, 'f, 't> DeferredTask<'a, 'n, 'f, 't> {
         enclosing_loop.map(|id| &nest.unit.loops[id]).is_some_and(|enclosing_loop| {
             let statements = enclosing_loop.header + 1..enclosing_loop.last;
             enclosing_loop.header >= self.start
-                && self.concurrent_statements.end > enclosing_loop.last.min(self.concurrent_statements.start)
+                && self.concurrent.end > enclosing_loop.last.min(self.concurrent.start)
                 && nest
                     .directives_in(&statements)
                     .all(|(_, directive)| directive.has_leaf(Task) && directive.clause("depend").is_none())
@@ -156,11 +144,10 @@ impl<'a, 'n, 'f, 't> DeferredTask<'a, 'n, 'f, 't> {
         if first.data.variable != second.data.variable || !first.is_write() && !second.is_write() {
             return false;
         }
-        let is_separate = |access: &CertainAccess<'_>, other_access: &CertainAccess<'_>| {
+        let is_separate = |access: &CertainAccess<'_>, other: &CertainAccess<'_>| {
             let constructs = nest.ancestors(nest.innermost_construct(access.data.statement));
             let mut own_constructs = constructs.take_while(|&index| {
-                index >= self.construct_index
-                    || !nest.constructs[index].statements.contains(&other_access.data.statement)
+                index >= self.construct_index || !nest.constructs[index].statements.contains(&other.data.statement)
             });
             own_constructs.any(|index| {
                 let construct = &nest.constructs[index];
@@ -189,7 +176,6 @@ fn depends_on(nest: &ConstructNest<'_, '_>, later: &ParsedDirective, earlier: &P
         is_general(left) || is_general(right) || is_common && !(left.has_modifier("in") && right.has_modifier("in"))
     };
     let is_depend = |clause: &&Clause| clause.name == "depend";
-    later.clauses.iter().filter(is_depend).any(|later_clause| {
-        earlier.clauses.iter().filter(is_depend).any(|earlier_clause| orders(later_clause, earlier_clause))
-    })
+    let mut later_clauses = later.clauses.iter().filter(is_depend);
+    later_clauses.any(|left| earlier.clauses.iter().filter(is_depend).any(|right| orders(left, right)))
 }

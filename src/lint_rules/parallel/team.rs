@@ -42,9 +42,8 @@ pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
         let is_shared = |access: &DataAccess| nest.is_shared(access.variable.symbol, access.statement, index);
         for accesses in effects.written_variables(&construct.statements, &is_shared) {
             let finding = team.worst_conflict(&accesses);
-            findings.extend(
-                finding.filter(|_| !nest.file.threadprivate.may_be_threadprivate(accesses[0].data.variable.symbol)),
-            );
+            let symbol = accesses[0].data.variable.symbol;
+            findings.extend(finding.filter(|_| !nest.file.threadprivate.may_be_threadprivate(symbol)));
         }
     }
     with_replacements(effects, findings)
@@ -87,7 +86,8 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
         let mut executor = Executor::All;
         for index in self.nest.nested_constructs(statement, self.construct_index).chain([self.construct_index]) {
             let construct = &self.nest.constructs[index];
-            let is_in_section = matches!(executor, Executor::Distributed(inner) if self.nest.constructs[inner].has_any_leaf(&[Section]));
+            let is_section = |inner: usize| self.nest.constructs[inner].has_any_leaf(&[Section]);
+            let is_in_section = matches!(executor, Executor::Distributed(inner) if is_section(inner));
             if index != self.construct_index
                 && construct.has_any_leaf(&[Parallel])
                 && !construct.has_any_leaf(&[Distribute])
@@ -118,11 +118,8 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
         let waiting = self.worksharing_constructs().filter(|construct| construct.clause("nowait").is_none());
         let mut barriers: Vec<StatementId> = waiting.map(|construct| construct.statements.end).collect();
         let directives = self.nest.directives_in(self.statements()).map(|(_, directive)| directive);
-        barriers.extend(
-            directives
-                .filter(|directive| directive.has_leaf(Barrier) || directive.has_leaf(Flush))
-                .map(|directive| directive.next_statement),
-        );
+        let explicit = directives.filter(|directive| directive.has_leaf(Barrier) || directive.has_leaf(Flush));
+        barriers.extend(explicit.map(|directive| directive.next_statement));
         for call in self.effects.calls_in(self.statements()) {
             if !call.name.starts_with("omp_") && self.executor(call.statement) == Executor::All {
                 barriers.extend([call.statement, call.statement + 1]);
@@ -132,11 +129,8 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
     }
 
     fn is_protected(&self, access: &CertainAccess<'_>) -> bool {
-        self.effects.is_protected(
-            access.data.statement,
-            self.construct_index,
-            has_several_teams(self.nest, self.construct_index),
-        )
+        let is_across_teams = has_several_teams(self.nest, self.construct_index);
+        self.effects.is_protected(access.data.statement, self.construct_index, is_across_teams)
     }
 
     /// Returns the most certain conflict among the accesses to one variable.
@@ -167,20 +161,10 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
             let Some(conflict) = conflict.filter(|conflict| is_visible && !conflict.is_data_dependent) else {
                 continue;
             };
-            let (effects, invariance) = (self.effects, &self.finder.invariance);
-            let shared = SharedWrite {
-                effects,
-                invariance,
-                construct_index: self.construct_index,
-                accesses,
-                write,
-                conflict: &conflict,
-            };
+            let (effects, invariance, construct_index) = (self.effects, &self.finder.invariance, self.construct_index);
+            let shared = SharedWrite { effects, invariance, construct_index, accesses, write, conflict: &conflict };
             let reason = shared.reason();
-            if worst
-                .as_ref()
-                .is_none_or(|worst_finding| worst_finding.finding.severity < severity_limit(reason.as_ref()))
-            {
+            if worst.as_ref().is_none_or(|worst| worst.finding.severity < severity_limit(reason.as_ref())) {
                 worst = Some(shared.finding(reason));
             }
         }
@@ -227,18 +211,14 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
             Executor::All | Executor::Primary => None,
         });
         let concurrency = match constructs {
-            [Some(first_construct), Some(second_construct)]
-                if first_construct.has_any_leaf(&[Workshare])
-                    && second_construct.has_any_leaf(&[Workshare])
+            [Some(left), Some(right)]
+                if left.has_any_leaf(&[Workshare])
+                    && right.has_any_leaf(&[Workshare])
                     && !first.data.subscripts.is_empty() =>
             {
                 return None;
             }
-            [Some(first_construct), Some(second_construct)]
-                if self.may_have_same_schedule(first_construct, second_construct) =>
-            {
-                Concurrency::Different
-            }
+            [Some(left), Some(right)] if self.may_have_same_schedule(left, right) => Concurrency::Different,
             _ => Concurrency::Any,
         };
         let loops = constructs.map(|construct| construct.map_or(&[][..], |construct| &construct.loops));
@@ -266,10 +246,8 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
             difference(&counter.limit, &counter.first)
         };
         let has_different_lengths = |(&left, &right): (&AccessLoopId, &AccessLoopId)| {
-            length(left)
-                .zip(length(right))
-                .and_then(|(left_length, right_length)| left_length.distance_from(&right_length))
-                .is_some_and(|distance| distance != 0)
+            let distance = length(left).zip(length(right)).and_then(|(left, right)| left.distance_from(&right));
+            distance.is_some_and(|distance| distance != 0)
         };
         !first.loops.is_empty()
             && first.loops.len() == second.loops.len()
@@ -289,13 +267,11 @@ impl<'n, 'f> ThreadTeam<'_, 'n, 'f, '_> {
         let file = self.nest.file;
         let mut finding = unordered_finding(self.nest, reason, [first, second], "another thread", &conflict.iterations);
         let between = first.data.statement + 1..second.data.statement + 1;
-        let ending_constructs =
-            self.worksharing_constructs().filter(|construct| between.contains(&construct.statements.end));
+        let ending = self.worksharing_constructs().filter(|construct| between.contains(&construct.statements.end));
         let in_section = |access: &CertainAccess<'_>| {
             self.nest.find_enclosing(self.nest.innermost_construct(access.data.statement), &[Sections])
         };
-        let directives =
-            ending_constructs.flat_map(|construct| construct.directive.into_iter().chain(construct.end_directive));
+        let directives = ending.flat_map(|construct| construct.directive.into_iter().chain(construct.end_directive));
         match directives.filter_map(|directive| Some((directive, directive.clause("nowait")?))).last() {
             Some((directive, nowait)) => {
                 finding.cite(file.location(nowait.span), "the threads do not wait here");

@@ -21,7 +21,6 @@ pub(super) struct Threadprivate<'t> {
 }
 
 impl<'t> Threadprivate<'t> {
-    /// Collects the THREADPRIVATE directives of a file.
     pub(super) fn new(view: &'t FileView<'t>, directives: &Directives) -> Self {
         Threadprivate { view, own_names: declared_names(view.tree(), directives), other_files: RefCell::default() }
     }
@@ -41,10 +40,8 @@ impl<'t> Threadprivate<'t> {
         match resolved.origin(tree, id).filter(|origin| origin.file != self.view.path()) {
             Some(origin) => {
                 let mut files = self.other_files.borrow_mut();
-                may_contain(
-                    files.entry(origin.file.to_path_buf()).or_insert_with(|| self.read_names(origin.file)),
-                    origin.name,
-                )
+                let names = files.entry(origin.file.to_path_buf()).or_insert_with(|| self.read_names(origin.file));
+                may_contain(names, origin.name)
             }
             None => {
                 let original = resolved.origin(tree, id).map(|origin| origin.name);

@@ -27,13 +27,12 @@ pub(super) struct UniformValues<'a, 'n, 'f, 't> {
 }
 
 impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
-    /// Creates a tracer for the construct with the index `construct`.
     pub(super) fn new(
         effects: &'a NestEffects<'n, 'f, 't>,
         invariance: &'a Invariance<'n, 'f, 't>,
-        construct: usize,
+        construct_index: usize,
     ) -> Self {
-        UniformValues { effects, invariance, construct_index: construct, traced: Vec::new() }
+        UniformValues { effects, invariance, construct_index, traced: Vec::new() }
     }
 
     fn statements(&self) -> &'n Range<StatementId> {
@@ -107,8 +106,7 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
         let writes: Vec<(String, String, Condition)> = writes.iter().map(describe).collect();
         let mut solver = file.solver();
         writes.iter().enumerate().all(|(index, (target, value, guard))| {
-            let mut rivals =
-                writes[..index].iter().filter(|earlier_write| earlier_write.0 == *target && earlier_write.1 != *value);
+            let mut rivals = writes[..index].iter().filter(|earlier| earlier.0 == *target && earlier.1 != *value);
             rivals.all(|(.., rival_guard)| solver.is_impossible(&[guard.clone(), rival_guard.clone()]))
         })
     }
@@ -135,13 +133,8 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
             StatementKind::Call { .. } => write.data.is_by_callee && write.data.subscripts.is_empty(),
             _ => false,
         };
-        let operands: Vec<&DataAccess> = nest
-            .unit
-            .accesses_in(id..=id)
-            .iter()
-            .filter(|access| access.kind.may_read())
-            .filter(is_in_operands)
-            .collect();
+        let reads = nest.unit.accesses_in(id..=id).iter().filter(|access| access.kind.may_read());
+        let operands: Vec<&DataAccess> = reads.filter(is_in_operands).collect();
         // A call without inputs, or one that only may read its output, gets its result from elsewhere.
         let is_output = |operand: &DataAccess| {
             write.data.is_by_callee && operand.kind == AccessKind::MayRead && operand.span == write.data.span

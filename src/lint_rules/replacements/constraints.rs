@@ -139,9 +139,8 @@ impl<'v> ResolvedStatement<'v> {
     #[expect(clippy::wildcard_enum_match_arm, reason = "only DO loops have counters")]
     fn is_active_counter(&self, reference: &Reference) -> bool {
         let (tree, name) = (self.tree, reference.parts[0].name.name);
-        let enclosing_constructs =
-            std::iter::successors(tree.construct_of[self.id], |&inner| tree.constructs[inner].parent);
-        let headers = enclosing_constructs.filter_map(|construct| tree.constructs[construct].headers.first());
+        let enclosing = std::iter::successors(tree.construct_of[self.id], |&inner| tree.constructs[inner].parent);
+        let headers = enclosing.filter_map(|construct| tree.constructs[construct].headers.first());
         headers.filter(|&&header| header != self.id).any(|&header| match &tree.statements[header].kind {
             StatementKind::Do { control: DoControl::Counted { variable, .. }, .. } => {
                 variable.parts[0].name.name == name

@@ -76,9 +76,8 @@ fn statement_at(tree: &Tree, suggestion: &Suggestion) -> Option<(StatementId, bo
     let (texts, position) = (&tree.source.texts, suggestion.location.start);
     let line_column = |offset: u32| -> LineColumn { texts.root().line_column(offset) };
     let line_start = texts.root().line_start(position.line);
-    let mut root_statements =
-        tree.statements.iter_enumerated().filter(|(_, statement)| texts.is_in_root(statement.span));
-    let (id, statement) = root_statements
+    let mut in_root = tree.statements.iter_enumerated().filter(|(_, statement)| texts.is_in_root(statement.span));
+    let (id, statement) = in_root
         .find(|(_, statement)| statement.span.end >= line_start && line_column(statement.span.end) >= position)?;
     Some((id, line_column(statement.span.start) <= position))
 }

@@ -32,12 +32,8 @@ impl<'v> NameUses<'v> {
                 }
             });
         }
-        NameUses {
-            view,
-            statements,
-            branches: PreprocessorBranches::new(view.texts().root()),
-            directives: Directives::parse(tree),
-        }
+        let branches = PreprocessorBranches::new(view.texts().root());
+        NameUses { view, statements, branches, directives: Directives::parse(tree) }
     }
 
     /// Describes why a name in a replacement may not be usable in or just before a statement.

@@ -81,9 +81,8 @@ impl SiteMatcher<'_, '_> {
             pairs.extend(indices.map(SitePair::from).filter(is_comparable));
         }
         if left.literals.len() == right.literals.len() {
-            pairs.extend(
-                left.literals.iter().zip(&right.literals).map(|(&left, &right)| [left, right]).filter(is_comparable),
-            );
+            let literals = left.literals.iter().zip(&right.literals).map(|(&left, &right)| [left, right]);
+            pairs.extend(literals.filter(is_comparable));
         }
     }
 

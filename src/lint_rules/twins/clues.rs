@@ -93,13 +93,7 @@ impl<'c, 't> ClueFinder<'c, 't> {
     }
 
     fn measure_prediction(&self, clues: &mut ClueCounts) {
-        let TwinSuspicion {
-            support,
-            proposing_comparisons: proposers,
-            other_unchanged_sites: kept_beside,
-            suspect,
-            ..
-        } = *self.suspicion;
+        let TwinSuspicion { support, proposing_comparisons, other_unchanged_sites, suspect, .. } = *self.suspicion;
         for (clue, source) in [
             (Clue::Repetition, PredictionSource::Repetition),
             (Clue::Part, PredictionSource::Part),
@@ -116,13 +110,11 @@ impl<'c, 't> ClueFinder<'c, 't> {
         }
         clues.set_count(Clue::Support, support.total());
         clues.set_flag(Clue::IsDirect, support.is_direct());
-        clues.set_count(Clue::ProposingComparisons, proposers);
+        clues.set_count(Clue::ProposingComparisons, proposing_comparisons);
         clues.set_count(Clue::RivalValues, self.suspicions.records[suspect].suspicions - 1);
-        clues.set_flag(
-            Clue::IsUnchanged,
-            self.corrections().all(|(position, old, _)| self.model.value[position] == old),
-        );
-        clues.set_count(Clue::OtherUnchangedSites, kept_beside);
+        let is_unchanged = self.corrections().all(|(position, old, _)| self.model.value[position] == old);
+        clues.set_flag(Clue::IsUnchanged, is_unchanged);
+        clues.set_count(Clue::OtherUnchangedSites, other_unchanged_sites);
         let shows_change = |[model, copy]: SitePair| {
             let (model, copy) = (self.context.site(model), self.context.site(copy));
             (model.key, model.reference.element) == (self.model.key, self.model.reference.element)
@@ -143,8 +135,8 @@ impl<'c, 't> ClueFinder<'c, 't> {
         }
         clues.set_count(Clue::SiteCounterexamples, by_site);
         clues.set_count(Clue::PartCounterexamples, by_part);
-        let does_the_same = |&&other_comparison: &&usize| {
-            let mut pairs = context.comparisons[other_comparison].sites();
+        let does_the_same = |&&other: &&usize| {
+            let mut pairs = context.comparisons[other].sites();
             pairs.any(|[model, copy]| context.site(model).key == keys[0] && context.site(copy).key == keys[1])
         };
         clues.set_count(Clue::BlockLength, self.comparison.block.len());
@@ -165,10 +157,8 @@ impl<'c, 't> ClueFinder<'c, 't> {
         clues.set_count(Clue::DissimilarRenamings, substitution.dissimilar_count);
         clues.set_count(Clue::MirroredReferences, substitution.mirrored_count);
         let own_faults = usize::from(self.suspicion.support.is_direct());
-        clues.set_count(
-            Clue::OtherFaults,
-            self.suspicions.fault_counts[self.suspicion.comparison].saturating_sub(own_faults),
-        );
+        let faults = self.suspicions.fault_counts[self.suspicion.comparison];
+        clues.set_count(Clue::OtherFaults, faults.saturating_sub(own_faults));
         clues.set_flag(Clue::SignsDiffer, model.negations != copy.negations);
         clues.set_count(Clue::Distance, comparison.distance);
         let constructs = &context.tree.construct_of;
@@ -188,10 +178,8 @@ impl<'c, 't> ClueFinder<'c, 't> {
         clues.set_flag(Clue::CompanionChanges, companions.is_some_and(has_different_keys));
         clues.set_count(Clue::Corrections, self.corrections().count());
         clues.set_flag(Clue::IsBound, self.suspicion.corrects_bound(context));
-        clues.set_flag(
-            Clue::IsOffset,
-            self.corrections().any(|(_, old, new)| old.base == new.base && old.base != IndexBase::Zero),
-        );
+        let is_offset = self.corrections().any(|(_, old, new)| old.base == new.base && old.base != IndexBase::Zero);
+        clues.set_flag(Clue::IsOffset, is_offset);
     }
 
     fn measure_other_twins(&self, clues: &mut ClueCounts) {
@@ -205,22 +193,16 @@ impl<'c, 't> ClueFinder<'c, 't> {
         clues.set_count(Clue::ModelUnchangedBySiblings, model.unchanged_by_siblings);
         clues.set_count(Clue::ModelChangedBySiblings, model.changed_by_siblings);
         clues.set_count(Clue::ModelExplained, model.explained);
-        for (clue, habit) in [Clue::SameCorrections, Clue::SamePositionSuspicions]
-            .into_iter()
-            .zip(self.suspicion.recurrence_keys(self.context))
-        {
-            clues.set_count(
-                clue,
-                habit.and_then(|habit| suspicions.recurrence_counts.get(&habit)).map_or(0, |count| count - 1),
-            );
+        let keys = self.suspicion.recurrence_keys(self.context);
+        for (clue, key) in [Clue::SameCorrections, Clue::SamePositionSuspicions].into_iter().zip(keys) {
+            let count = key.and_then(|key| suspicions.recurrence_counts.get(&key));
+            clues.set_count(clue, count.map_or(0, |count| count - 1));
         }
         let before =
             |limit: usize| suspicions.irregular_statements.partition_point(|statement| statement.index() < limit);
         let preceding = before(statement_index) - before(statement_index.saturating_sub(IRREGULARITY_RADIUS));
-        clues.set_count(
-            Clue::NearbyIrregularities,
-            preceding + before(statement_index + 1 + IRREGULARITY_RADIUS) - before(statement_index + 1),
-        );
+        let following = before(statement_index + 1 + IRREGULARITY_RADIUS) - before(statement_index + 1);
+        clues.set_count(Clue::NearbyIrregularities, preceding + following);
     }
 
     fn measure_contexts(&self, clues: &mut ClueCounts) {
@@ -301,27 +283,12 @@ impl<'c, 't> ClueFinder<'c, 't> {
     fn discount_repeated_slip(&self, clues: &mut ClueCounts) {
         use Clue::*;
         let count = |clues: &ClueCounts, clue: Clue| usize::from(clues.counts()[clue as usize]);
-        let is_repeated = [SameCorrections, SamePositionSuspicions, NearbyIrregularities, ExpectedIsUnusedLocal]
-            .iter()
-            .all(|&clue| count(clues, clue) == 1);
+        let recurrences = [SameCorrections, SamePositionSuspicions, NearbyIrregularities];
+        let is_repeated = recurrences.iter().chain(&[ExpectedIsUnusedLocal]).all(|&clue| count(clues, clue) == 1);
         if is_repeated && self.renaming.is_some_and(|(old, _)| self.context.usage.use_count(self.unit, old) == 4) {
-            let unchanged_clues = [
-                SuspectUnchanged,
-                SuspectUnchangedBySiblings,
-                ModelUnchanged,
-                ModelUnchangedBySiblings,
-                BlockUnchanged,
-            ];
-            for clue in [
-                SameCorrections,
-                SamePositionSuspicions,
-                NearbyIrregularities,
-                SiteCounterexamples,
-                PartCounterexamples,
-            ]
-            .into_iter()
-            .chain(unchanged_clues)
-            {
+            let unchanged = [SuspectUnchanged, SuspectUnchangedBySiblings, ModelUnchanged, ModelUnchangedBySiblings];
+            let counterexamples = [SiteCounterexamples, PartCounterexamples, BlockUnchanged];
+            for clue in recurrences.into_iter().chain(counterexamples).chain(unchanged) {
                 clues.set_count(clue, count(clues, clue).saturating_sub(1));
             }
             clues.set_flag(RestoresBalance, true);
@@ -338,10 +305,8 @@ impl<'c, 't> ClueFinder<'c, 't> {
         let history = |key| self.context.usage.history(self.unit, key, suspect.statement);
         let element = history(reference.element);
         let expected = self.key_after_correction(reference.element).map(history).unwrap_or_default();
-        clues.set_flag(
-            Clue::ElementsRestoreBalance,
-            element.reads + element.writes == expected.reads + expected.writes + 2,
-        );
+        let restores_balance = element.reads + element.writes == expected.reads + expected.writes + 2;
+        clues.set_flag(Clue::ElementsRestoreBalance, restores_balance);
         if self.is_in_shape() {
             return;
         }

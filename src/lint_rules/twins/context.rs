@@ -78,18 +78,13 @@ impl<'c, 't> TwinContext<'c, 't> {
     /// Returns the type and rank of a name in the scope that contains `site`, if the name is a known variable or
     /// constant there.
     fn type_and_rank(&self, site: &TwinSite<'_>, name: Name) -> Option<(Option<BaseType>, Option<u8>)> {
+        use SymbolKind::{AssociateName, Parameter, Unknown, Variable};
         let describe = |type_: Option<SymbolType>, shape: &Option<Shape>| {
             (type_.map(|type_| type_.base), shape.as_ref().map(|shape| shape.rank))
         };
         if site.object.is_empty() {
             let symbol = self.resolved.symbol(self.resolved.symbol_at(site.statement, name)?);
-            let is_data = matches!(
-                symbol.kind,
-                SymbolKind::Variable
-                    | SymbolKind::Parameter(_)
-                    | SymbolKind::AssociateName { .. }
-                    | SymbolKind::Unknown
-            );
+            let is_data = matches!(symbol.kind, Variable | Parameter(_) | AssociateName { .. } | Unknown);
             return is_data.then(|| describe(symbol.type_, &symbol.shape));
         }
         self.component(site, name).map(|component| describe(component.type_, &component.shape))

@@ -18,7 +18,7 @@ pub(super) fn corrected_text(context: &TwinContext<'_, '_>, suspicion: &TwinSusp
         return None;
     }
     // A scalar such as `ip1` may be clamped, so `i+1` cannot take its place.
-    let is_indirect = |site: &TwinSite<'_>| site.written_indices.iter().any(|source_index| source_index.is_indirect);
+    let is_indirect = |site: &TwinSite<'_>| site.written_indices.iter().any(|written| written.is_indirect);
     if is_indirect(suspect) || is_indirect(context.site(suspicion.model)) {
         return None;
     }
@@ -40,9 +40,9 @@ pub(super) fn corrected_text(context: &TwinContext<'_, '_>, suspicion: &TwinSusp
 fn corrected_indices(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, expected: &SiteValue) -> Option<String> {
     let suspect = context.site(suspicion.suspect);
     let (mut text, mut position) = (String::new(), suspect.span.start);
-    for ((&old, &new), source_index) in suspect.value.iter().zip(expected).zip(&suspect.written_indices) {
+    for ((&old, &new), written) in suspect.value.iter().zip(expected).zip(&suspect.written_indices) {
         if old != new {
-            let span = source_index.span?;
+            let span = written.span?;
             text += &context.verbatim_text(suspect.statement, Span::new(position, span.start))?;
             text += &index_text(context, suspicion, new)?;
             position = span.end;
@@ -66,10 +66,9 @@ fn index_text(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, index: O
 /// base, which is often in the suspect token itself.
 fn written_base(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, base: IndexBase) -> Option<String> {
     sites_nearest_first(context, suspicion).find_map(|site| {
-        let mut indices =
-            site.value.iter().zip(&site.written_indices).filter(|(_, source_index)| !source_index.is_indirect);
-        let (index, source_index) = indices.find(|(index, _)| index.base == base)?;
-        let text = context.verbatim_text(site.statement, source_index.span?)?;
+        let mut indices = site.value.iter().zip(&site.written_indices).filter(|(_, written)| !written.is_indirect);
+        let (index, written) = indices.find(|(index, _)| index.base == base)?;
+        let text = context.verbatim_text(site.statement, written.span?)?;
         if index.offset == 0 {
             return Some(text);
         }

@@ -49,11 +49,7 @@ impl AxisExchange {
     /// Returns the subscripts of `copy` with the offsets of `model` moved to the other axis: `(i,j+1)` for a model
     /// `(i+1,j)`. An array without the other axis, such as a layer thickness, cannot be transposed and keeps its
     /// subscript.
-    pub(super) fn transposed_indices(
-        self,
-        model: &TwinSite<'_>,
-        copy: &TwinSite<'_>,
-    ) -> impl Iterator<Item = OffsetIndex> {
+    pub(super) fn transpose(self, model: &TwinSite<'_>, copy: &TwinSite<'_>) -> impl Iterator<Item = OffsetIndex> {
         let predict = move |(&old, &new): (&OffsetIndex, &OffsetIndex)| match self.partner(old) {
             Some(partner) if new.base == IndexBase::Word(partner) => OffsetIndex { offset: old.offset, ..new },
             Some(partner) => model.offset(partner).map_or(new, |offset| OffsetIndex { offset, ..old }),
@@ -65,7 +61,7 @@ impl AxisExchange {
     /// Compares the subscripts of `copy` with the subscripts that this exchange predicts from `model`.
     pub(super) fn mirroring(self, model: &TwinSite<'_>, copy: &TwinSite<'_>) -> Mirroring {
         let mut mirroring = Mirroring::Neutral;
-        for ((old, new), predicted) in model.value.iter().zip(&copy.value).zip(self.transposed_indices(model, copy)) {
+        for ((old, new), predicted) in model.value.iter().zip(&copy.value).zip(self.transpose(model, copy)) {
             let is_exchanged = self.partner(*old).is_some();
             let is_along_third_axis = !is_exchanged && old.name().is_some() && old.base == new.base && old != new;
             if predicted != *new || is_along_third_axis {
@@ -84,8 +80,8 @@ impl AxisExchange {
 fn shifted_variables(sites: &[TwinSite<'_>]) -> SmallVec<[Name; MAX_AXES]> {
     let mut variables = SmallVec::new();
     for site in sites.iter().filter(|site| site.kind == SiteKind::Indices) {
-        for (index, source_index) in site.value.iter().zip(&site.written_indices) {
-            if let Some(variable) = index.name().filter(|_| index.offset != 0 && !source_index.is_bound)
+        for (index, written) in site.value.iter().zip(&site.written_indices) {
+            if let Some(variable) = index.name().filter(|_| index.offset != 0 && !written.is_bound)
                 && variables.len() < MAX_AXES
                 && !variables.contains(&variable)
             {

@@ -184,16 +184,9 @@ impl<'t> FragmentBuilder<'_, 't> {
         }
     }
 
-    fn add_fragment(&mut self, root: SkeletonId, first: usize, sum: Option<u32>, negations: usize) -> FragmentId {
-        let sites = first..self.file.sites.len();
-        self.file.fragments.push(Fragment {
-            root,
-            sites,
-            statement: self.statement,
-            unit: self.unit,
-            sum_start: sum,
-            negations,
-        })
+    fn add_fragment(&mut self, root: SkeletonId, first: usize, sum_start: Option<u32>, negations: usize) -> FragmentId {
+        let (sites, statement, unit) = (first..self.file.sites.len(), self.statement, self.unit);
+        self.file.fragments.push(Fragment { root, sites, statement, unit, sum_start, negations })
     }
 
     fn reduce_shape(&mut self, array: Identifier, bounds: IndexList<'t>, span: Span) {
@@ -326,13 +319,10 @@ impl<'t> FragmentBuilder<'_, 't> {
     }
 
     fn reduce_reference(&mut self, reference: &'t Reference, is_target: bool) -> SkeletonId {
+        use PartClass::{Function, Intrinsic, StatementFunction, StructureConstructor};
         if let Some(last) = reference.parts.last().filter(|last| !is_target && !last.lists.is_empty())
-            && let Some(
-                PartClass::Function
-                | PartClass::StatementFunction
-                | PartClass::Intrinsic
-                | PartClass::StructureConstructor,
-            ) = self.resolved.classify(self.tree, self.statement, reference).last()
+            && let Some(Function | StatementFunction | Intrinsic | StructureConstructor) =
+                self.resolved.classify(self.tree, self.statement, reference).last()
         {
             return self.reduce_call(last.name, &mut reference.arguments());
         }
@@ -393,31 +383,17 @@ impl<'t> FragmentBuilder<'_, 't> {
     }
 
     /// Returns the node of a name with a list of indices, which may be empty.
-    fn add_indexed_node(
-        &mut self,
-        label: SkeletonLabel,
-        name: SiteId,
-        indices: IndexList<'t>,
-        span: Span,
-    ) -> SkeletonId {
-        let IndexList { value, written_indices: source_indices, compound_indices: compound } = indices;
+    fn add_indexed_node(&mut self, label: SkeletonLabel, name: SiteId, list: IndexList<'t>, span: Span) -> SkeletonId {
+        let IndexList { value, written_indices, compound_indices } = list;
         let length = value.len();
         if length > 0 {
             let site = TwinSite::new(SiteKind::Indices, value, self.statement, span);
-            let site =
-                self.file.sites.push(TwinSite { written_indices: source_indices, companion: Some(name), ..site });
+            let site = self.file.sites.push(TwinSite { written_indices, companion: Some(name), ..site });
             self.file.sites[name].companion = Some(site);
         }
-        let operands = compound.into_iter().map(|index| self.reduce_expression(index)).collect();
-        let (skeleton, literals) = (key_of((label, length)), SmallVec::new());
-        self.file.nodes.push(SkeletonNode {
-            label,
-            structure_hash: skeleton,
-            name: Some(name),
-            object: None,
-            operands,
-            literals,
-        })
+        let operands = compound_indices.into_iter().map(|index| self.reduce_expression(index)).collect();
+        let (structure_hash, literals) = (key_of((label, length)), SmallVec::new());
+        self.file.nodes.push(SkeletonNode { label, structure_hash, name: Some(name), object: None, operands, literals })
     }
 
     fn add_node(&mut self, label: SkeletonLabel, mut operands: NodeList) -> SkeletonId {
@@ -425,17 +401,10 @@ impl<'t> FragmentBuilder<'_, 't> {
         if label.is_commutative() {
             operands.sort_by_key(|&operand| nodes[operand].structure_hash);
         }
-        let skeleton = operands
-            .iter()
-            .fold(key_of(label), |hash, &operand| hash_contribution(0, key_of((hash, nodes[operand].structure_hash))));
-        nodes.push(SkeletonNode {
-            label,
-            structure_hash: skeleton,
-            name: None,
-            object: None,
-            operands,
-            literals: SmallVec::new(),
-        })
+        let hashes = operands.iter().map(|&operand| nodes[operand].structure_hash);
+        let structure_hash = hashes.fold(key_of(label), |hash, operand| hash_contribution(0, key_of((hash, operand))));
+        let literals = SmallVec::new();
+        nodes.push(SkeletonNode { label, structure_hash, name: None, object: None, operands, literals })
     }
 }
 

@@ -21,10 +21,7 @@ impl NeighbourNames {
             };
             let Some(target) = target.as_name() else { continue };
             let neighbour = neighbour_index(tree, value).filter(|index| index.name() != Some(target.name));
-            let recorded_neighbour = names.entry((unit, target.name)).or_insert(neighbour);
-            if *recorded_neighbour != neighbour {
-                *recorded_neighbour = None;
-            }
+            names.entry((unit, target.name)).or_insert(neighbour).take_if(|recorded| Some(*recorded) != neighbour);
         }
         NeighbourNames(names)
     }
@@ -100,11 +97,8 @@ impl<'t> IndexList<'t> {
     fn push_bound(&mut self, bound: Option<&'t Expression>, default: OffsetIndex) {
         let index = bound.map_or(default, |bound| self.index(bound));
         self.value.push(index);
-        self.written_indices.push(WrittenIndex {
-            span: bound.map(|bound| bound.span),
-            is_bound: true,
-            is_indirect: false,
-        });
+        let span = bound.map(|bound| bound.span);
+        self.written_indices.push(WrittenIndex { span, is_bound: true, is_indirect: false });
     }
 
     fn index(&mut self, expression: &'t Expression) -> OffsetIndex {

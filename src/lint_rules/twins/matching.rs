@@ -35,9 +35,9 @@ impl<'t> TwinMatching<'t> {
         let matcher = SiteMatcher { file, names, exchange: None, reorders_operands: false };
         let sites = matcher.align(fragments);
         let forward = TwinSubstitution::new(file, names, &sites, None);
-        let source_order_matching = TwinMatching { fragments, sites, forward, backward: OnceCell::new() };
-        if source_order_matching.forward.sites.is_empty() {
-            return source_order_matching;
+        let in_order = TwinMatching { fragments, sites, forward, backward: OnceCell::new() };
+        if in_order.forward.sites.is_empty() {
+            return in_order;
         }
         let cost = |sites: &[SitePair], substitution: &TwinSubstitution<'_>| {
             (substitution.complexity() + inconsistency_count(file, sites), substitution.exchange.is_none())
@@ -46,9 +46,7 @@ impl<'t> TwinMatching<'t> {
         let mut consider = |sites: &[SitePair], exchange| {
             let forward = TwinSubstitution::new(file, names, sites, exchange);
             let candidate_cost = cost(sites, &forward);
-            if candidate_cost
-                < *lowest_cost.get_or_insert_with(|| cost(&source_order_matching.sites, &source_order_matching.forward))
-            {
+            if candidate_cost < *lowest_cost.get_or_insert_with(|| cost(&in_order.sites, &in_order.forward)) {
                 lowest_cost = Some(candidate_cost);
                 best = Some(TwinMatching { fragments, sites: sites.to_vec(), forward, backward: OnceCell::new() });
             }
@@ -59,13 +57,10 @@ impl<'t> TwinMatching<'t> {
                 return None;
             }
             let sites = SiteMatcher { exchange, reorders_operands: true, ..matcher }.align(fragments);
-            (sites != source_order_matching.sites
-                && sites.iter().any(|pair| !source_order_matching.sites.contains(pair)))
-            .then_some(sites)
+            (sites != in_order.sites && sites.iter().any(|pair| !in_order.sites.contains(pair))).then_some(sites)
         };
         for exchange in AxisExchange::candidates(file.sites_of(fragments[0]), file.sites_of(fragments[1])) {
-            for sites in [Some(&source_order_matching.sites), reordered(Some(exchange)).as_ref()].into_iter().flatten()
-            {
+            for sites in [Some(&in_order.sites), reordered(Some(exchange)).as_ref()].into_iter().flatten() {
                 if sites.iter().any(|&pair| is_mirrored(file, exchange, pair)) {
                     consider(sites, Some(exchange));
                 }
@@ -74,7 +69,7 @@ impl<'t> TwinMatching<'t> {
         if let Some(sites) = reordered(None) {
             consider(&sites, None);
         }
-        best.unwrap_or(source_order_matching)
+        best.unwrap_or(in_order)
     }
 
     /// Returns the changes from the later fragment to the earlier fragment.
@@ -103,8 +98,7 @@ fn inconsistency_count(file: &FileFragments<'_>, sites: &[SitePair]) -> usize {
     for &[old, new] in sites.iter().filter(|pair| file.sites[pair[0]].kind == SiteKind::Variable) {
         let keys = [file.sites[old].key, file.sites[new].key];
         if !seen.contains(&keys) {
-            count +=
-                usize::from(seen.iter().any(|earlier_keys| earlier_keys[0] == keys[0] || earlier_keys[1] == keys[1]));
+            count += usize::from(seen.iter().any(|earlier| earlier[0] == keys[0] || earlier[1] == keys[1]));
             seen.push(keys);
         }
     }

@@ -95,9 +95,8 @@ pub fn may_report(view: &FileView<'_>, statements: &[StatementId]) -> bool {
 /// Returns whether a configuration needs the full analysis. A further configuration usually adds only a few statements
 /// to the primary one, so these are first compared with their twins in the whole file.
 fn may_add_findings(view: &FileView<'_>) -> bool {
-    let few_additions = view
-        .added_statements()
-        .filter(|added| MIN_STATEMENTS_PER_ADDITION * added.len() < view.tree().statements.len());
+    let is_few = |count: usize| MIN_STATEMENTS_PER_ADDITION * count < view.tree().statements.len();
+    let few_additions = view.added_statements().filter(|added| is_few(added.len()));
     few_additions.is_none_or(|added| !added.is_empty() && has_suspect(view, &|_| true, &added))
 }
 

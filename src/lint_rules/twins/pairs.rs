@@ -61,9 +61,8 @@ impl TwinComparison<'_, '_> {
     /// Returns each site of the model with its counterpart in the copy.
     pub(super) fn sites(&self) -> impl ExactSizeIterator<Item = SitePair> {
         let is_forward = self.model < self.copy;
-        self.sites
-            .iter()
-            .map(move |&[left, right]| self.own_sites(if is_forward { [left, right] } else { [right, left] }))
+        let pairs = self.sites.iter().map(move |&[left, right]| if is_forward { [left, right] } else { [right, left] });
+        pairs.map(|pair| self.own_sites(pair))
     }
 
     /// Returns the sites of the model and the copy that correspond to a pair of sites in the substitution.
@@ -95,16 +94,13 @@ pub(super) struct TwinPairs<'f, 't> {
 impl<'f, 't> TwinPairs<'f, 't> {
     /// Finds the pairs in which a fragment belongs to a selected statement, and the pairs of their blocks.
     pub(super) fn new(file: &'f FileFragments<'t>, tree: &'t Tree, is_selected: &dyn Fn(StatementId) -> bool) -> Self {
+        let hash = |id| is_comparable(file, id).then(|| content_hash(file, id));
         let mut pairs = TwinPairs {
             file,
             names: &tree.names,
             pairs: Vec::new(),
             tried_partners: index_vec![SmallVec::new(); file.fragments.len()],
-            content_hashes: file
-                .fragments
-                .indices()
-                .map(|id| is_comparable(file, id).then(|| content_hash(file, id)))
-                .collect(),
+            content_hashes: file.fragments.indices().map(hash).collect(),
             matchings: Vec::new(),
             matching_by_contents: FxHashMap::default(),
             fragment_by_statement: index_vec![None; tree.statements.len()],
@@ -263,11 +259,9 @@ impl<'f, 't> TwinPairs<'f, 't> {
             else {
                 continue;
             };
-            let neighbour_substitution = &self.matchings[self.pairs[index as usize].matching].forward;
-            if neighbour_substitution.dissimilar_count <= 1
-                && (substitution.sites.is_empty()
-                    || substitution.overlaps(neighbour_substitution)
-                    || self.is_loop(pair))
+            let other = &self.matchings[self.pairs[index as usize].matching].forward;
+            if other.dissimilar_count <= 1
+                && (substitution.sites.is_empty() || substitution.overlaps(other) || self.is_loop(pair))
             {
                 block.push(index as usize);
             }

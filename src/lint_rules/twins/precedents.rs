@@ -102,10 +102,8 @@ impl TwinPrecedents {
     ) -> impl Iterator<Item = (SubstitutionCause, &[PrecedentOutcome])> {
         let PatternPrecedents { causes, outcomes } = &self.patterns[comparison.pattern];
         let own_cause = (keys[0] != keys[1]).then(|| SubstitutionCause::Site(key_of(keys)));
-        let other_causes = causes
-            .iter()
-            .zip(&outcomes[position * causes.len()..])
-            .filter(move |(cause, _)| Some(**cause) != own_cause);
+        let entries = causes.iter().zip(&outcomes[position * causes.len()..]);
+        let other_causes = entries.filter(move |(cause, _)| Some(**cause) != own_cause);
         other_causes.map(|(&cause, &index)| (cause, self.outcomes[index as usize].as_slice()))
     }
 }
@@ -122,12 +120,9 @@ fn shared_causes<'c, 't>(
         if comparison.pattern == patterns.len() {
             patterns.push((comparison, causes(file, comparisons, comparison)));
         }
-        let statement = Some(file.fragments[comparison.copy].statement);
+        let statement = file.fragments[comparison.copy].statement;
         for &cause in &patterns[comparison.pattern].1 {
-            let sole_statement = statements.entry(cause).or_insert(statement);
-            if *sole_statement != statement {
-                *sole_statement = None;
-            }
+            statements.entry(cause).or_insert(Some(statement)).take_if(|sole| *sole != statement);
         }
     }
     patterns.iter_mut().for_each(|(_, causes)| causes.retain(|cause| statements[cause].is_none()));

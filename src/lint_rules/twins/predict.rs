@@ -103,13 +103,8 @@ pub(super) struct SitePredictor<'c, 't> {
 
 impl<'c, 't> SitePredictor<'c, 't> {
     pub(super) fn new(context: &'c TwinContext<'c, 't>) -> Self {
-        SitePredictor {
-            context,
-            comparison: 0,
-            block: TwinSubstitution::default(),
-            exchange: None,
-            renamings: FxHashMap::default(),
-        }
+        let (block, renamings) = Default::default();
+        SitePredictor { context, comparison: 0, block, exchange: None, renamings }
     }
 
     /// Returns the prediction for each token of a comparison, in the order of its sites. The result depends only on the
@@ -176,12 +171,12 @@ impl<'c, 't> SitePredictor<'c, 't> {
             // A token that is unchanged needs no explanation.
             for outcome in outcomes.iter().filter(|outcome| outcome.key != copy.key || model.key != copy.key) {
                 let example = context.site(outcome.example);
-                let other_count = outcome.count - u32::from(outcome.key == copy.key);
-                if other_count > 0 && 2 * other_count + 1 >= total && example.kind == copy.kind {
+                let others = outcome.count - u32::from(outcome.key == copy.key);
+                if others > 0 && 2 * others + 1 >= total && example.kind == copy.kind {
                     let is_site = matches!(cause, SubstitutionCause::Site(_));
                     let source =
                         if is_site { PredictionSource::SitePrecedent } else { PredictionSource::PartPrecedent };
-                    prediction.add(&example.value, source, other_count as usize);
+                    prediction.add(&example.value, source, others as usize);
                 }
             }
         }
@@ -194,10 +189,9 @@ impl<'c, 't> SitePredictor<'c, 't> {
             [(substitution, PredictionSource::Repetition), (&self.block, PredictionSource::BlockRepetition)]
         {
             for (change, count) in changes.sites.iter().filter(|(change, _)| change.keys[0] == model.key) {
-                let other_count =
-                    count - usize::from(source == PredictionSource::Repetition && change.keys[1] == copy.key);
-                if other_count > 0 {
-                    prediction.add(&context.site(change.sites[1]).value, source, other_count);
+                let others = count - usize::from(source == PredictionSource::Repetition && change.keys[1] == copy.key);
+                if others > 0 {
+                    prediction.add(&context.site(change.sites[1]).value, source, others);
                 }
             }
         }
@@ -205,7 +199,7 @@ impl<'c, 't> SitePredictor<'c, 't> {
             let moves = |value: &SiteValue| {
                 value.iter().zip(&model.value).any(|(new, old)| new != old && exchange.partner(*old).is_some())
             };
-            let transposed: SiteValue = exchange.transposed_indices(model, copy).collect();
+            let transposed: SiteValue = exchange.transpose(model, copy).collect();
             if moves(&transposed) || transposed != copy.value {
                 prediction.add(&transposed, PredictionSource::Transposition, substitution.mirrored_count + 1);
             }
@@ -240,10 +234,10 @@ impl<'c, 't> SitePredictor<'c, 't> {
         let name = old.name().filter(|_| kind != SiteKind::Number).map(|name| (name, names.text(name)));
         for (changes, is_own_substitution) in [(substitution, true), (&self.block, false)] {
             let mut add = |predicted: OffsetIndex, source, count: usize, is_itself: bool| {
-                let other_count = count - usize::from(is_own_substitution && is_itself);
+                let others = count - usize::from(is_own_substitution && is_itself);
                 let in_block = if source == Source::Repetition { Source::BlockRepetition } else { Source::BlockPart };
-                if other_count > 0 && predicted != old {
-                    predictions.push((predicted, if is_own_substitution { source } else { in_block }, other_count));
+                if others > 0 && predicted != old {
+                    predictions.push((predicted, if is_own_substitution { source } else { in_block }, others));
                 }
             };
             for &([from, to], count) in changes.elements.iter().filter(|([from, _], _)| from.base == old.base) {
@@ -256,12 +250,8 @@ impl<'c, 't> SitePredictor<'c, 't> {
                     let shifted = old.offset.saturating_add(to.offset.saturating_sub(from.offset));
                     add(OffsetIndex { offset: shifted, ..old }, Source::Shift, count, is_itself);
                     if to.offset == from.offset.saturating_neg() {
-                        add(
-                            OffsetIndex { offset: old.offset.saturating_neg(), ..old },
-                            Source::Shift,
-                            count,
-                            is_itself,
-                        );
+                        let reflected = old.offset.saturating_neg();
+                        add(OffsetIndex { offset: reflected, ..old }, Source::Shift, count, is_itself);
                     }
                 }
             }
@@ -279,12 +269,8 @@ impl<'c, 't> SitePredictor<'c, 't> {
                     results
                 });
                 for &result in results.iter() {
-                    add(
-                        OffsetIndex { base: IndexBase::Word(result), ..old },
-                        source,
-                        count,
-                        own_changes.contains(&part),
-                    );
+                    let renamed = OffsetIndex { base: IndexBase::Word(result), ..old };
+                    add(renamed, source, count, own_changes.contains(&part));
                 }
             }
         }

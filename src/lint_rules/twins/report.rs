@@ -67,19 +67,11 @@ fn wording(context: &TwinContext<'_, '_>, suspicions: &FileSuspicions, suspicion
     } else if suspicions.is_in_series(suspicion) || suspect.kind == SiteKind::Number {
         words(&ODD_ONE_OUT, "breaks the pattern of similar code", "the odd one", "follows the pattern")
     } else if suspect.kind == SiteKind::Indices {
-        words(
-            &TWIN_OFFSET_DIFFERS,
-            "does not follow the subscripts of its twin",
-            "has an unexpected subscript",
-            "the twin",
-        )
+        let fault = "does not follow the subscripts of its twin";
+        words(&TWIN_OFFSET_DIFFERS, fault, "has an unexpected subscript", "the twin")
     } else {
-        words(
-            &TWIN_NAME_NOT_RENAMED,
-            "does not follow the renaming between two twins",
-            "has an unexpected name",
-            "the twin",
-        )
+        let fault = "does not follow the renaming between two twins";
+        words(&TWIN_NAME_NOT_RENAMED, fault, "has an unexpected name", "the twin")
     }
 }
 
@@ -91,11 +83,8 @@ fn wrong_sites(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Vec<
     if suspect.kind == SiteKind::Variable && suspicion.support.get(PredictionSource::Repetition) == 0 {
         let pairs = context.comparisons[suspicion.comparison].sites();
         let unchanged_pairs = pairs.filter(|pair| pair.iter().all(|&site| context.site(site).key == suspect.key));
-        sites.extend(
-            unchanged_pairs
-                .map(|[_, copy]| copy)
-                .filter(|&copy| copy != suspicion.suspect && context.site(copy).kind == suspect.kind),
-        );
+        let copies = unchanged_pairs.map(|[_, copy]| copy);
+        sites.extend(copies.filter(|&copy| copy != suspicion.suspect && context.site(copy).kind == suspect.kind));
     }
     sites
 }

@@ -119,17 +119,8 @@ pub(super) struct TwinSite<'t> {
 impl TwinSite<'_> {
     pub(super) fn new(kind: SiteKind, value: SiteValue, statement: StatementId, span: Span) -> Self {
         let (key, reference) = (key_of(&value), SiteReference::default());
-        TwinSite {
-            kind,
-            value,
-            key,
-            statement,
-            span,
-            written_indices: SmallVec::new(),
-            companion: None,
-            object: &[],
-            reference,
-        }
+        let written_indices = SmallVec::new();
+        TwinSite { kind, value, key, statement, span, written_indices, companion: None, object: &[], reference }
     }
 
     /// Returns the constant offset of the first index that is based on `variable`: 1 for `i+1`.

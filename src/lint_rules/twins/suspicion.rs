@@ -50,8 +50,8 @@ impl TwinSuspicion {
 
     /// Whether the expected value changes a bound of a loop, section, declaration or allocation.
     pub(super) fn corrects_bound(&self, context: &TwinContext<'_, '_>) -> bool {
-        let source_indices = &context.site(self.suspect).written_indices;
-        self.corrections(context).any(|(position, ..)| source_indices.get(position).is_some_and(|index| index.is_bound))
+        let written = &context.site(self.suspect).written_indices;
+        self.corrections(context).any(|(position, ..)| written.get(position).is_some_and(|index| index.is_bound))
     }
 
     /// Returns the keys under which similar suspicions are counted, because a deviation that recurs is probably
@@ -84,6 +84,7 @@ pub(super) struct SiteRecord {
 }
 
 /// The suspicions of a file, with the counts that are needed to weigh them.
+#[derive(Default)]
 pub(super) struct FileSuspicions {
     pub suspicions: Vec<TwinSuspicion>,
     pub records: IndexVec<SiteId, SiteRecord>,
@@ -98,14 +99,7 @@ pub(super) struct FileSuspicions {
 
 impl FileSuspicions {
     pub(super) fn new(context: &TwinContext<'_, '_>) -> Self {
-        let (suspicions, faults, habits, irregular) = Default::default();
-        let mut result = FileSuspicions {
-            suspicions,
-            records: site_records(context),
-            fault_counts: faults,
-            recurrence_counts: habits,
-            irregular_statements: irregular,
-        };
+        let mut result = FileSuspicions { records: site_records(context), ..FileSuspicions::default() };
         let (mut predictor, mut suspicion_indices) = (SitePredictor::new(context), FxHashMap::default());
         // Most patterns occur once, so their predictions are kept only until their last use.
         let mut last_uses = vec![0; context.comparisons.len()];
@@ -125,8 +119,8 @@ impl FileSuspicions {
         }
         for suspicion in &result.suspicions {
             result.records[suspicion.suspect].suspicions += 1;
-            for habit in suspicion.recurrence_keys(context).into_iter().flatten() {
-                *result.recurrence_counts.entry(habit).or_default() += 1;
+            for key in suspicion.recurrence_keys(context).into_iter().flatten() {
+                *result.recurrence_counts.entry(key).or_default() += 1;
             }
         }
         let mut is_irregular = index_vec![false; context.tree.statements.len()];
@@ -150,11 +144,8 @@ impl FileSuspicions {
             let comparison = &context.comparisons[suspicion.comparison];
             let penalty = self.fault_counts[suspicion.comparison].max(1) + comparison.substitution.unrelated_count;
             let is_unchanged = context.site(suspicion.model).key == context.site(suspicion.suspect).key;
-            (
-                is_unchanged,
-                suspicion.support.total().cast_signed() - 2 * penalty.cast_signed(),
-                Reverse(comparison.distance),
-            )
+            let net_support = suspicion.support.total().cast_signed() - 2 * penalty.cast_signed();
+            (is_unchanged, net_support, Reverse(comparison.distance))
         };
         let proposers = existing.proposing_comparisons + 1;
         if strength(&suspicion) > strength(existing) {
@@ -189,10 +180,9 @@ impl FileSuspicions {
             } else if prediction.alternatives.is_empty() {
                 continue;
             }
-            let is_unchanged = |other_pair: &SitePair| {
-                *other_pair != pair && other_pair.iter().all(|&site| context.site(site).key == old)
-            };
-            let kept_beside = comparison.sites().filter(is_unchanged).count();
+            let is_unchanged =
+                |other: &SitePair| *other != pair && other.iter().all(|&site| context.site(site).key == old);
+            let other_unchanged_sites = comparison.sites().filter(is_unchanged).count();
             let suspicion = |expected, support| TwinSuspicion {
                 suspect,
                 expected,
@@ -200,14 +190,14 @@ impl FileSuspicions {
                 position,
                 model,
                 support,
-                other_unchanged_sites: kept_beside,
+                other_unchanged_sites,
                 proposing_comparisons: 1,
             };
             let first = raised.len();
             for (value, support) in &prediction.alternatives {
                 let changed =
                     support.get(PredictionSource::Repetition).max(support.get(PredictionSource::Transposition));
-                if kept_beside <= changed.max(2) && context.is_valid_replacement(suspect, value) {
+                if other_unchanged_sites <= changed.max(2) && context.is_valid_replacement(suspect, value) {
                     raised.push(suspicion(Some(SiteValue::from_slice(value)), *support));
                 }
             }
@@ -233,12 +223,8 @@ impl FileSuspicions {
 
     /// Predicts that a constant continues an arithmetic progression across consecutive similar statements, as in
     /// `a(1)`, `a(2)`, `a(3)`. The support is 2 if the statement after the copy also continues the progression.
-    fn continue_progression(
-        &self,
-        context: &TwinContext<'_, '_>,
-        [model, copy]: SitePair,
-        prediction: &mut SitePrediction,
-    ) {
+    fn continue_progression(&self, context: &TwinContext<'_, '_>, pair: SitePair, prediction: &mut SitePrediction) {
+        let [model, copy] = pair;
         let forward = usize::from(model < copy);
         let value = |site: Option<SiteId>| site.map(|site| &context.site(site).value);
         let (before, after) =

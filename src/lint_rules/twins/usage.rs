@@ -69,10 +69,8 @@ impl<'f, 't> SiteUsage<'f, 't> {
     pub(super) fn new(file: &'f FileFragments<'t>) -> Self {
         let summary = |fragment| {
             let (sites, start) = (file.sites_of(fragment), file.fragments[fragment].sites.start);
-            let key = sites
-                .iter()
-                .enumerate()
-                .fold(0_u64, |sum, (position, site)| sum.wrapping_add(hash_contribution(position, site.key)));
+            let contributions = sites.iter().enumerate().map(|(position, site)| hash_contribution(position, site.key));
+            let key = contributions.fold(0, u64::wrapping_add);
             let is_subject = |&position: &usize| {
                 sites[position].kind == SiteKind::Variable
                     && sites.get(position + 1).is_none_or(|next| next.object.is_empty())
@@ -80,9 +78,9 @@ impl<'f, 't> SiteUsage<'f, 't> {
             (key, (0..sites.len()).find(is_subject).map(|position| SiteId::new(start + position)))
         };
         let summaries = file.fragments.indices().map(summary).collect();
-        let settings = FxHashMap::with_capacity_and_hasher(3 * file.sites.len(), FxBuildHasher);
-        let (names, accesses) = Default::default();
-        let mut usage = SiteUsage { file, summaries, context_counts: settings, name_counts: names, accesses };
+        let context_counts = FxHashMap::with_capacity_and_hasher(3 * file.sites.len(), FxBuildHasher);
+        let (name_counts, accesses) = Default::default();
+        let mut usage = SiteUsage { file, summaries, context_counts, name_counts, accesses };
         for (id, site) in file.sites.iter_enumerated().filter(|(_, site)| site.kind != SiteKind::Text) {
             for setting in SiteContext::ALL {
                 if let Some(key) = usage.context_key(id, site.key, setting) {

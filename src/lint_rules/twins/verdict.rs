@@ -69,8 +69,7 @@ pub(super) fn reported_suspicions<'s>(
         let rivals =
             |site| by_suspect.get(&site).into_iter().flatten().filter(|rival| points - rival.0 < DECISIVE_LEAD);
         let is_undecided = rivals(model).next().is_some();
-        let is_contested =
-            rivals(suspect).any(|&(_, rival_value)| rival_value.is_some() && *rival_value != suspicion.expected);
+        let is_contested = rivals(suspect).any(|&(_, value)| value.is_some() && *value != suspicion.expected);
         accusations.push(ReportedSuspicion { suspicion, reasons, is_undecided, is_contested });
     }
     for ReportedSuspicion { suspicion, is_contested, .. } in &mut accusations {
@@ -138,10 +137,9 @@ fn demote_conventions(context: &TwinContext<'_, '_>, accusations: &mut [Reported
     }
     for ReportedSuspicion { suspicion, reasons, .. } in accusations {
         let (suspect, key @ (_, _, expected)) = (context.site(suspicion.suspect), correction(suspicion));
-        let statement_index = suspect.statement.index();
+        let index = suspect.statement.index();
         if suspicion.corrects_bound(context) {
-            let mut nearby = statement_index.saturating_sub(MAX_PERMUTED_LOOP_DISTANCE)
-                ..=statement_index + MAX_PERMUTED_LOOP_DISTANCE;
+            let mut nearby = index.saturating_sub(MAX_PERMUTED_LOOP_DISTANCE)..=index + MAX_PERMUTED_LOOP_DISTANCE;
             if expected.is_some_and(|expected| nearby.any(|neighbour| values.contains(&(neighbour, expected)))) {
                 reasons.push(TwinReason::PermutedRanges);
             }

@@ -58,8 +58,7 @@ pub(super) fn finding<'a>(
             || allocates(position) && variable.symbol.is_allocatable;
         let cause = has_demand.then(|| cause_at(position))??;
         // The guard of dead code implies any other guard.
-        let is_fault = allocates(position)
-            == matches!(cause, StatusCause::Access(cause_position) if allocates(cause_position))
+        let is_fault = allocates(position) == matches!(cause, StatusCause::Access(earlier) if allocates(earlier))
             && !is_protected(variable, access)
             && !solver.is_impossible(std::slice::from_ref(&access.guard));
         is_fault.then_some((position, cause))
@@ -72,8 +71,8 @@ pub(super) fn finding<'a>(
     let mut finding = report(variable, &effects, position, cause);
     match certain_fault {
         None => finding.lower_severity(UndefinedReason::Placeholder),
-        Some((certain_position, _)) if certain_position != position => {
-            finding.cite(variable.location(variable.accesses[certain_position].span), "also used here")
+        Some((certain, _)) if certain != position => {
+            finding.cite(variable.location(variable.accesses[certain].span), "also used here")
         }
         Some(_) => {}
     }
@@ -164,12 +163,8 @@ fn status_cause(
         matches!(effects[latest], StatusEffect::Allocates(_)) || releases(latest) && before.ends_with(&[latest]);
     let cause = variable.accesses[latest];
     // A later change lies between the two only if a loop repeats it without repeating the cause.
-    let intervenes = |&change: &usize| {
-        !unit.is_inside(
-            cause.innermost_loop,
-            unit.common_loop(variable.accesses[change].innermost_loop, access.innermost_loop),
-        )
-    };
+    let shared_loop = |change: usize| unit.common_loop(variable.accesses[change].innermost_loop, access.innermost_loop);
+    let intervenes = |&change: &usize| !unit.is_inside(cause.innermost_loop, shared_loop(change));
     let is_replaced = |&(next, symbol): &(StatementId, SymbolId)| {
         symbol == variable.key.symbol
             && cause.statement < next
@@ -188,13 +183,8 @@ fn status_cause(
     is_certain.then_some(StatusCause::Access(latest))
 }
 
-fn report(
-    variable: &TrackedVariable<'_>,
-    effects: &[StatusEffect<'_>],
-    position: usize,
-    cause: StatusCause,
-) -> Finding {
-    let (access, name) = (variable.accesses[position], variable.name(variable.accesses[position]));
+fn report(variable: &TrackedVariable<'_>, effects: &[StatusEffect<'_>], index: usize, cause: StatusCause) -> Finding {
+    let (access, name) = (variable.accesses[index], variable.name(variable.accesses[index]));
     let (verb, label) =
         if variable.symbol.is_pointer { ("associates", "not associated") } else { ("allocates", "not allocated") };
     let StatusCause::Access(cause) = cause else {
@@ -208,10 +198,10 @@ fn report(
     } else {
         (format!("'{name}' is allocated twice"), "already allocated", "allocated here")
     };
-    let blamed_access = if let StatusEffect::Allocates(allocation) = effects[position] { allocation } else { access };
-    let mut finding = variable.finding(&NOT_ALLOCATED, blamed_access, message, label);
+    let blamed = if let StatusEffect::Allocates(allocation) = effects[index] { allocation } else { access };
+    let mut finding = variable.finding(&NOT_ALLOCATED, blamed, message, label);
     finding.cite(variable.location(variable.accesses[cause].span), evidence);
-    if blamed_access.statement != access.statement {
+    if blamed.statement != access.statement {
         finding.cite(variable.location(access.span), "this call allocates it again");
     }
     finding

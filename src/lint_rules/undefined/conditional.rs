@@ -52,11 +52,8 @@ fn variables_of(condition: &Condition) -> Vec<SymbolicVariable> {
 
 /// Returns the Fortran variables that a condition mentions, other than loop counters.
 fn operands_of<'u>(unit: &'u UnitAccesses, test: &Condition) -> Vec<&'u ArrayKey> {
-    let is_counter = |symbol| {
-        unit.loops
-            .iter()
-            .any(|access_loop| access_loop.counter.as_ref().is_some_and(|counter| counter.symbol == symbol))
-    };
+    let counters = || unit.loops.iter().filter_map(|do_loop| do_loop.counter.as_ref());
+    let is_counter = |symbol| counters().any(|counter| counter.symbol == symbol);
     let mut operands = Vec::new();
     for key in variables_of(test).into_iter().flat_map(|variable| &unit.value_info(variable).operands) {
         if !operands.contains(&key) && !is_counter(key.symbol) {
@@ -82,12 +79,9 @@ fn is_independent(unit: &UnitAccesses, test: &Condition, write: &DataAccess, rea
         ValueOrigin::Counter | ValueOrigin::Control => false,
     };
     // Any value that the unit computes may record the outcome of the test.
-    let is_on_inputs = |conjunct: &Condition| {
-        write.guard.evidently_implies(conjunct)
-            || variables_of(conjunct)
-                .iter()
-                .all(|&variable| matches!(unit.value_info(variable).origin, ValueOrigin::Entry(_)))
-    };
+    let is_input = |variable| matches!(unit.value_info(variable).origin, ValueOrigin::Entry(_));
+    let is_on_inputs =
+        |test: &Condition| write.guard.evidently_implies(test) || variables_of(test).into_iter().all(is_input);
     let may_stop = |(statement, guard): &(StatementId, Condition)| {
         *statement < read.statement && is_related(guard) && !guard.evidently_implies(test)
     };
@@ -114,10 +108,8 @@ fn report(variable: &TrackedVariable<'_>, test: &Condition, write: &DataAccess, 
         names.map(|name| variable.tree.names.text(name)).collect::<Vec<_>>().join("%")
     };
     let tested_names: Vec<String> = operands_of(unit, test).into_iter().take(2).map(full_name).collect();
-    let message = format!(
-        "'{name}' is defined only under a test of '{}', but is read without that test",
-        tested_names.join("' and '")
-    );
+    let tested = tested_names.join("' and '");
+    let message = format!("'{name}' is defined only under a test of '{tested}', but is read without that test");
     let mut finding = variable.finding(&CONDITIONALLY_DEFINED, read, message, "may have no value here");
     tested_names.iter().for_each(|name| finding.add_subject(name));
     finding.cite(variable.location(write.span), "defined here");

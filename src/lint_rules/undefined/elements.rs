@@ -61,12 +61,8 @@ pub(super) fn finding(variable: &TrackedVariable<'_>, solver: &mut ConditionSolv
     }
     let mut note = None;
     for (position, &read) in variable.accesses.iter().enumerate().filter(|(_, read)| read.kind == AccessKind::Read) {
-        let subscripts = read
-            .subscripts
-            .iter()
-            .zip(declared)
-            .map(|(subscript, bounds)| with_declared_bounds(subscript, bounds))
-            .collect();
+        let dimensions = read.subscripts.iter().zip(declared);
+        let subscripts = dimensions.map(|(subscript, bounds)| with_declared_bounds(subscript, bounds)).collect();
         let writes = variable.preceding_writes(position).collect();
         match (ArrayRead { variable, position, read, subscripts, declared_bounds: declared, writes }).check(solver) {
             Some(_) if variable.unused_copy_reason(read).is_some() => {}
@@ -169,10 +165,7 @@ impl<'a> ArrayRead<'_, 'a> {
                     is_covered &= bound.is_none() || distance.is_some_and(|distance| distance <= 0);
                     let Some(distance) = distance.filter(|&distance| distance > 0) else { continue };
                     let shortfall = Shortfall { dimension, is_upper, distance, write };
-                    match shortfalls
-                        .iter_mut()
-                        .find(|shortfall| (shortfall.dimension, shortfall.is_upper) == (dimension, is_upper))
-                    {
+                    match shortfalls.iter_mut().find(|end| (end.dimension, end.is_upper) == (dimension, is_upper)) {
                         Some(smallest) if distance < smallest.distance => *smallest = shortfall,
                         Some(_) => {}
                         None => shortfalls.push(shortfall),
@@ -240,10 +233,8 @@ impl<'a> ArrayRead<'_, 'a> {
         // An element outside the array is a fault of another kind.
         for (subscript, bounds) in face.subscripts.iter().zip(self.declared_bounds) {
             let (lower, upper) = index_range(subscript);
-            parts.extend([
-                ordering_condition(bounds.lower.as_ref(), lower, 0),
-                ordering_condition(upper, bounds.upper.as_ref(), 0),
-            ]);
+            parts.push(ordering_condition(bounds.lower.as_ref(), lower, 0));
+            parts.push(ordering_condition(upper, bounds.upper.as_ref(), 0));
         }
         Condition::all(parts)
     }
@@ -267,10 +258,8 @@ impl<'a> ArrayRead<'_, 'a> {
                 let (lower, upper) = index_range(write_subscript);
                 let [lower, upper] = [lower, upper].map(|bound| substitute(bound?, &renaming));
                 let (first, last) = index_range(read);
-                parts.extend([
-                    ordering_condition(lower.as_ref(), last, 0),
-                    ordering_condition(first, upper.as_ref(), 0),
-                ]);
+                parts.push(ordering_condition(lower.as_ref(), last, 0));
+                parts.push(ordering_condition(first, upper.as_ref(), 0));
                 parts.push(ordering_condition(lower.as_ref(), upper.as_ref(), 0));
             }
             solver.is_impossible(&parts)
@@ -279,13 +268,9 @@ impl<'a> ArrayRead<'_, 'a> {
         (position > self.position || is_impossible(common, Condition::True))
             && unit.loop_and_ancestors(common).all(|id| {
                 let order = unit.loops[id].counter.as_ref().and_then(|counter| {
-                    let (read_iteration, write_iteration) =
-                        (variable_term(counter.variable), variable_term(unit.twin(counter.variable)));
-                    if counter.step? > 0 {
-                        Condition::less(&write_iteration, &read_iteration)
-                    } else {
-                        Condition::less(&read_iteration, &write_iteration)
-                    }
+                    let [reading, writing] = [counter.variable, unit.twin(counter.variable)].map(variable_term);
+                    let (low, high) = if counter.step? > 0 { (writing, reading) } else { (reading, writing) };
+                    Condition::less(&low, &high)
                 });
                 is_impossible(unit.loops[id].parent, order.unwrap_or(Condition::True))
             })
@@ -321,12 +306,10 @@ impl<'a> ArrayRead<'_, 'a> {
             });
             // The premise states the range of each inner loop, which must not count as evidence that it is not empty.
             let is_implied = |solver: &mut ConditionSolver| {
-                let inner = |variable| {
-                    let value = unit.value_info(variable);
-                    value.origin == ValueOrigin::Counter && !test.mentions(variable)
-                };
+                let mut is_inner =
+                    |variable| unit.value_info(variable).origin == ValueOrigin::Counter && !test.mentions(variable);
                 let mut parts: Vec<Condition> = premise.conjuncts().to_vec();
-                parts.retain(|part| !part.any_variable(&mut |variable| inner(variable)));
+                parts.retain(|part| !part.any_variable(&mut is_inner));
                 parts.push(test.not());
                 solver.is_impossible(&parts)
             };
@@ -384,10 +367,8 @@ impl<'a> ArrayRead<'_, 'a> {
         match short_loop.filter(|&id| !unit.is_inside(self.read.innermost_loop, Some(id))) {
             Some(id) => {
                 let header = variable.location(variable.tree.statements[unit.loops[id].header].span);
-                finding.set_help(format!(
-                    "extend the loop in line {}, or define '{missing}' separately",
-                    header.start.line
-                ));
+                let line = header.start.line;
+                finding.set_help(format!("extend the loop in line {line}, or define '{missing}' separately"));
                 finding.cite(header, format!("this range is short by {}", shortfall.distance));
             }
             None => finding.set_help(format!("define '{missing}' first")),

@@ -81,10 +81,8 @@ impl Family for Undefined {
                 let Some((variable, mut finding)) = first else { continue };
                 let mut is_confirmed = || {
                     let general = in_any_build.track(unit, &variable.key);
-                    general
-                        .and_then(|general_variable| check(&in_any_build, &general_variable, &mut solver))
-                        .as_ref()
-                        .is_some_and(is_certain)
+                    let finding = general.and_then(|variable| check(&in_any_build, &variable, &mut solver));
+                    finding.as_ref().is_some_and(is_certain)
                 };
                 if is_certain(&finding) && variable.has_dead_definition() {
                     finding.lower_severity(UndefinedReason::DeadDefinition);

@@ -36,9 +36,9 @@ fn module_findings(context: &FileContext<'_>, module: UnitId) -> Vec<Finding> {
         return Vec::new();
     }
     for unit in units.iter().map(|&unit| file.unit(unit)) {
-        let written_symbols =
+        let written =
             unit.accesses.iter().filter(|access| access.kind.may_write()).map(|access| &access.variable.symbol);
-        for symbol in written_symbols.chain(&unit.escaped) {
+        for symbol in written.chain(&unit.escaped) {
             unset.remove(symbol);
         }
         if unset.is_empty() {

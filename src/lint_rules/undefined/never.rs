@@ -95,8 +95,8 @@ fn always_follows(variable: &TrackedVariable<'_>, read: usize, write: usize) -> 
 /// Tests whether a read is a substring in an assignment to the same string, as in `s = s(1:n)//word`. A substring with
 /// a variable end is usually empty at first.
 fn is_appended_to(variable: &TrackedVariable<'_>, read: &DataAccess) -> bool {
-    let is_string = variable.symbol.is_scalar_variable()
-        && variable.symbol.type_.is_some_and(|symbol_type| symbol_type.is_character());
+    let is_string =
+        variable.symbol.is_scalar_variable() && variable.symbol.type_.is_some_and(|type_| type_.is_character());
     let (tree, mut has_variable_end) = (variable.tree, false);
     walk_expressions(&tree.names, &tree.statements[read.statement].kind, &mut |expression| {
         if expression.span == read.span

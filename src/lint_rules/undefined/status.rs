@@ -157,9 +157,8 @@ fn callee_effect<'a>(
     if let Some(&cached_effect) = tracker.summaries.borrow().get(&(key.clone(), depth)) {
         return Some(cached_effect);
     }
-    let dummy = tracker
-        .track(callee, &key)
-        .filter(|dummy| dummy.symbol.intent != Some(Intent::Out) && !dummy.symbol.is_value)?;
+    let tracked = tracker.track(callee, &key);
+    let dummy = tracked.filter(|dummy| dummy.symbol.intent != Some(Intent::Out) && !dummy.symbol.is_value)?;
     let access_effects = dummy.accesses.iter().zip(effects(tracker, &dummy, depth + 1));
     let mut changes = Vec::from_iter(access_effects.filter(|(_, effect)| effect.is_change()));
     // An assignment leaves an allocated variable allocated.

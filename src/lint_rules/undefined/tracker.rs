@@ -51,14 +51,14 @@ fn is_opaque(tree: &Tree, kind: &StatementKind) -> bool {
 
 impl<'a, 't> Tracker<'a, 't> {
     pub(super) fn new(view: &'a FileView<'t>, file: &'a FileAccesses<'t>) -> Self {
-        let (tree, mut opaque) = (view.tree(), FxHashSet::default());
+        let (tree, mut opaque_symbols) = (view.tree(), FxHashSet::default());
         for (id, statement) in
             tree.statements.iter_enumerated().filter(|(_, statement)| is_opaque(tree, &statement.kind))
         {
-            opaque.extend(names_in_text(tree, statement).filter_map(|name| view.names().symbol_at(id, name)));
+            opaque_symbols.extend(names_in_text(tree, statement).filter_map(|name| view.names().symbol_at(id, name)));
         }
-        let units = tree.units.iter().map(|_| OnceCell::new()).collect();
-        Tracker { view, file, accesses_by_unit: units, summaries: RefCell::default(), opaque_symbols: opaque }
+        let accesses_by_unit = tree.units.iter().map(|_| OnceCell::new()).collect();
+        Tracker { view, file, accesses_by_unit, summaries: RefCell::default(), opaque_symbols }
     }
 
     /// Tests whether another file includes this one, and may therefore declare and define its names.
@@ -129,7 +129,7 @@ impl<'a, 't> Tracker<'a, 't> {
         for (&symbol, accesses) in self.own_accesses(id) {
             keys.insert(ArrayKey { symbol, components: Vec::new() });
             let root = self.view.names().symbol(symbol);
-            if root.type_.is_none_or(|symbol_type| symbol_type.derived().is_none()) || root.intent == Some(Intent::In) {
+            if root.type_.is_none_or(|type_| type_.derived().is_none()) || root.intent == Some(Intent::In) {
                 continue;
             }
             keys.extend(accesses.iter().map(|access| access.variable.clone()));

@@ -51,8 +51,8 @@ pub(super) fn is_plain_data(symbol: &Symbol) -> bool {
 }
 
 pub(super) fn has_intrinsic_type(symbol: &Symbol) -> bool {
-    symbol.type_.is_some_and(|symbol_type| {
-        symbol_type.derived().is_none() && !matches!(symbol_type.base, BaseType::Unknown | BaseType::Unlimited)
+    symbol.type_.is_some_and(|type_| {
+        type_.derived().is_none() && !matches!(type_.base, BaseType::Unknown | BaseType::Unlimited)
     })
 }
 
@@ -180,7 +180,6 @@ impl<'a> TrackedVariable<'a> {
         finding
     }
 
-    /// Adds a label on the declaration, if there is one.
     pub(super) fn cite_declaration(&self, finding: &mut Finding, label: &str) {
         if let Some(declared) = self.symbol.declaration_span {
             finding.cite(self.location(declared), label);

@@ -31,10 +31,9 @@ pub(super) fn length_facts(sites: &FileSites) -> Vec<LengthFact> {
     for (unit, operands) in &sites.conforming_operands {
         let sections = operands.iter().filter(|operand| operand.variable != operand.extent);
         facts.extend(sections.map(|operand| (LengthUse::Range, unit.index(), [operand.variable; 2])));
-        let variables = comparable_pairs(operands)
-            .map(|pair| pair.map(|operand| operand.variable))
-            .filter(|[left, right]| left < right);
-        facts.extend(variables.map(|pair| (LengthUse::Conforming, unit.index(), pair)));
+        let variables = comparable_pairs(operands).map(|pair| pair.map(|operand| operand.variable));
+        let ordered = variables.filter(|[left, right]| left < right);
+        facts.extend(ordered.map(|pair| (LengthUse::Conforming, unit.index(), pair)));
     }
     facts.extend(loop_prefixes(sites));
     facts.sort_unstable();
@@ -112,14 +111,13 @@ pub(super) fn findings(file: &AxisFile<'_>) -> Vec<Finding> {
 fn has_foreign_size(file: &AxisFile<'_>, section: &OperandLength, [actual, expected]: [usize; 2]) -> bool {
     let model = file.model;
     let owner = |variable: usize| {
-        let variable = Some(&model.variables[variable])
-            .filter(|declaration| declaration.is_extent && !declaration.is_local && !declaration.is_undeclared)?;
-        Some(variable.key.rsplit_once("::")?.0).filter(|owner| !owner.is_empty())
+        let size = &model.variables[variable];
+        let (owner, _) = size.key.rsplit_once("::")?;
+        (size.is_extent && !size.is_local && !size.is_undeclared && !owner.is_empty()).then_some(owner)
     };
     let dimension = file.dimension(section.array, section.dimension);
-    dimension.is_some_and(|dimension_axis| {
-        dimension_axis.basis == AxisBasis::Bounds && dimension_axis.witnesses == [expected]
-    }) && owner(actual).is_some_and(|actual_owner| owner(expected) == Some(actual_owner))
+    dimension.is_some_and(|axis| axis.basis == AxisBasis::Bounds && axis.witnesses == [expected])
+        && owner(actual).is_some_and(|actual_owner| owner(expected) == Some(actual_owner))
         && model.links.get(&(actual.min(expected), actual.max(expected))) == Some(&1)
         && model.lengths.source_pairs(actual, expected).is_some_and(|(_, is_related)| !is_related)
 }

@@ -103,13 +103,9 @@ impl IndexReader<'_> {
     /// Records that a pointer or an allocatable array takes the shape of a value.
     fn record_resize(&mut self, target: &OperandShape, value: &[Vec<OperandLength>]) {
         for (dimension, lengths) in target.iter().enumerate() {
-            let source = value
-                .get(dimension)
-                .and_then(|source_lengths| source_lengths.first())
-                .filter(|length| length.offset == 0);
-            self.sites.resized_extents.extend(
-                lengths.iter().map(|length| (length.extent, source.map(|source_length| source_length.variable))),
-            );
+            let source = value.get(dimension).and_then(|lengths| lengths.first());
+            let size = source.filter(|length| length.offset == 0).map(|length| length.variable);
+            self.sites.resized_extents.extend(lengths.iter().map(|length| (length.extent, size)));
         }
     }
 

@@ -60,11 +60,9 @@ impl ProgramLengths {
         facts: &[LengthFact],
     ) -> Self {
         let mut first = FxHashMap::default();
-        let name_ids = variables
-            .iter()
-            .enumerate()
-            .map(|(index, variable)| *first.entry(spelling(&variable.key)).or_insert(index));
-        let mut lengths = ProgramLengths { sources, namesakes: name_ids.collect(), ..ProgramLengths::default() };
+        let names = variables.iter().map(|variable| spelling(&variable.key));
+        let namesakes = names.enumerate().map(|(index, name)| *first.entry(name).or_insert(index)).collect();
+        let mut lengths = ProgramLengths { sources, namesakes, ..ProgramLengths::default() };
         lengths.sizes = (0..variables.len()).map(|variable| lengths.size(variables, variable)).collect();
         let (mut ranges, mut mixtures) = (FxHashMap::<_, FxHashSet<_>>::default(), FxHashSet::default());
         for &(kind, procedure, [count_variable, capacity_variable]) in facts {
@@ -153,11 +151,11 @@ impl ProgramLengths {
     /// Returns the evidence that `count` is the number of used elements in arrays of size `capacity`, if it suffices.
     pub(super) fn usage(&self, count: usize, capacity: usize) -> Option<&PairUsage> {
         let (keys, is_related) = self.source_pairs(count, capacity)?;
-        let usages = keys.iter().map(|key| &self.pairs[key]);
+
         let doubt_count = |usage: &PairUsage| usage.mixing_procedures.len().saturating_sub(1) + usize::from(is_related);
         let threshold = |usage: &PairUsage| MIN_CONSISTENT + CONSISTENT_PER_DOUBT * doubt_count(usage);
-        usages
-            .filter(|usage| usage.consistent_procedures.len() >= threshold(usage))
-            .max_by_key(|usage| (usage.is_deliberate, usage.consistent_procedures.len()))
+        let usages = keys.iter().map(|key| &self.pairs[key]);
+        let sufficient = usages.filter(|usage| usage.consistent_procedures.len() >= threshold(usage));
+        sufficient.max_by_key(|usage| (usage.is_deliberate, usage.consistent_procedures.len()))
     }
 }
