@@ -22,10 +22,8 @@ const TWIN_FAMILY: char = 'T';
 /// primary mark and first secondary mark must lie in two different statements.
 pub fn compare_twins(tree: &Tree, findings: &mut [Finding]) {
     let statements: LazyCell<Vec<(StatementId, Location)>, _> = LazyCell::new(|| {
-        tree.statements
-            .indices()
-            .map(|id| (id, Location::from_span(&tree.source.texts, tree.statements[id].span)))
-            .collect()
+        let location = |id: StatementId| Location::from_span(&tree.source.texts, tree.statements[id].span);
+        tree.statements.indices().map(|id| (id, location(id))).collect()
     });
     let side = |mark: &Location| {
         let (id, _) = statements.iter().find(|(_, statement)| statement.encloses(mark))?;

@@ -62,14 +62,11 @@ pub(super) fn one_rule_per_token(tree: &Tree, mut findings: Vec<Finding>) -> Vec
         let mut survivors: Vec<usize> = Vec::new();
         for index in indices {
             let (finding, token) = (&findings[index], findings[index].suspect_location());
-            let is_rival = |other_finding: &Finding| {
-                other_finding.rule != finding.rule
-                    && (is_part(token, other_finding.suspect_location())
-                        || is_part(other_finding.suspect_location(), token))
+            let is_rival = |&&survivor: &&usize| {
+                let other = findings[survivor].suspect_location();
+                findings[survivor].rule != finding.rule && (is_part(token, other) || is_part(other, token))
             };
-            let Some(&rival) =
-                survivors.iter().find(|&&survivor| finding.fix.is_none() && is_rival(&findings[survivor]))
-            else {
+            let Some(&rival) = survivors.iter().find(|survivor| finding.fix.is_none() && is_rival(survivor)) else {
                 survivors.push(index);
                 continue;
             };

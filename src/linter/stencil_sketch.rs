@@ -86,16 +86,12 @@ fn index_variable<'e>(side: MarkedElement<'e>, dimension: usize) -> Option<&'e s
 }
 
 fn sketch(side: MarkedElement<'_>, dimensions: &BTreeSet<usize>) -> Option<Sketch> {
-    let axes = dimensions
-        .iter()
-        .map(|&dimension| index_variable(side, dimension).map(str::to_owned))
-        .collect::<Option<_>>()?;
+    let axis = |&dimension: &usize| index_variable(side, dimension).map(str::to_owned);
+    let axes = dimensions.iter().map(axis).collect::<Option<_>>()?;
     let offsets = |element: &SubscriptedElement| -> Vec<Option<i64>> {
         dimensions.iter().map(|&dimension| element.subscripts[dimension].as_ref().map(|(_, offset)| *offset)).collect()
     };
-    let marked = offsets(side.0).into_iter().collect();
-    Some((
-        side.0.array.clone(),
-        StencilGrid { points: elements_of_same_array(side).map(offsets).collect(), axes, marked_offset: marked },
-    ))
+    let marked_offset = offsets(side.0).into_iter().collect();
+    let points = elements_of_same_array(side).map(offsets).collect();
+    Some((side.0.array.clone(), StencilGrid { points, axes, marked_offset }))
 }

@@ -68,12 +68,8 @@ impl Requires {
         let summary = context.summaries.view_summary(view);
         let conditions = FileConditions::new(view, &self.program, &context.summaries, &self.conditions, Some(&summary));
         let unit_findings = |unit| {
-            Some(findings::unit_findings(
-                view.tree(),
-                unit,
-                &*conditions.unit_requirements(unit)?,
-                &self.options.failures,
-            ))
+            let outcome = conditions.unit_requirements(unit)?;
+            Some(findings::unit_findings(view.tree(), unit, &outcome, &self.options.failures))
         };
         conditions.units().into_iter().filter_map(unit_findings).flatten().collect()
     }

@@ -73,7 +73,6 @@ pub(super) enum SubscriptRecord {
 }
 
 impl ConditionRecord {
-    /// Converts a formula to a tree for the JSON output.
     pub(super) fn new(formula: &Formula) -> Self {
         record(formula, &mut Vec::new())
     }
@@ -91,18 +90,15 @@ fn record(formula: &Formula, counters: &mut Vec<(u32, String)>) -> ConditionReco
         Kind::Value(_) | Kind::Component(..) | Kind::Input(_) => ConditionRecord::Variable { text: text(formula) },
         Kind::Element(array, subscripts) => {
             let array = convert(array);
-            let subscripts = subscripts
-                .iter()
-                .map(|subscript| match subscript {
-                    FormulaSubscript::Index(index) => SubscriptRecord::Index { index: convert(index) },
-                    FormulaSubscript::Section(first, last, step) => SubscriptRecord::Section {
-                        first: first.as_ref().map(&mut convert),
-                        last: last.as_ref().map(&mut convert),
-                        step: step.as_ref().map(&mut convert),
-                    },
-                })
-                .collect();
-            ConditionRecord::Element { of: array, subscripts }
+            let subscript = |subscript: &FormulaSubscript| match subscript {
+                FormulaSubscript::Index(index) => SubscriptRecord::Index { index: convert(index) },
+                FormulaSubscript::Section(first, last, step) => SubscriptRecord::Section {
+                    first: first.as_ref().map(&mut convert),
+                    last: last.as_ref().map(&mut convert),
+                    step: step.as_ref().map(&mut convert),
+                },
+            };
+            ConditionRecord::Element { of: array, subscripts: subscripts.iter().map(subscript).collect() }
         }
         Kind::Substring(string, first, last) => ConditionRecord::Substring {
             of: convert(string),
@@ -111,12 +107,8 @@ fn record(formula: &Formula, counters: &mut Vec<(u32, String)>) -> ConditionReco
         },
         Kind::Unknown(_) => ConditionRecord::Unknown { text: text(formula) },
         Kind::BoundVariable(number) => {
-            let name = counters
-                .iter()
-                .rev()
-                .find(|(counter_number, _)| counter_number == number)
-                .map(|(_, name)| name.clone());
-            ConditionRecord::Counter { name: name.unwrap_or_default() }
+            let counter = counters.iter().rfind(|(id, _)| id == number);
+            ConditionRecord::Counter { name: counter.map(|(_, name)| name.clone()).unwrap_or_default() }
         }
         Kind::Array(parts) => ConditionRecord::Array { parts: parts.iter().map(|part| *convert(part)).collect() },
         Kind::Call(name, arguments) => ConditionRecord::Call {

@@ -45,11 +45,8 @@ impl RequirementCounts {
 
 impl ExactnessCounts {
     pub(super) fn add_requirement(&mut self, requirement: &Requirement) {
-        if requirement.condition.has_unknown() {
-            self.approximate += 1;
-        } else {
-            self.exact += 1;
-        }
+        let count = if requirement.condition.has_unknown() { &mut self.approximate } else { &mut self.exact };
+        *count += 1;
     }
 
     fn add(&mut self, other: &ExactnessCounts) {
@@ -64,9 +61,8 @@ impl ExactnessCounts {
 
     /// Lists the counts that are not zero: `9 exact, 2 approximate`.
     fn describe(&self) -> String {
-        let labelled_counts = [(self.exact, "exact"), (self.approximate, "approximate"), (self.undecided, "undecided")];
-        let parts =
-            labelled_counts.iter().filter(|(count, _)| *count > 0).map(|(count, word)| format!("{count} {word}"));
+        let counts = [(self.exact, "exact"), (self.approximate, "approximate"), (self.undecided, "undecided")];
+        let parts = counts.iter().filter(|(count, _)| *count > 0).map(|(count, word)| format!("{count} {word}"));
         parts.collect::<Vec<_>>().join(", ")
     }
 }

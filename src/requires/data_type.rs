@@ -1,6 +1,6 @@
 //! The types of a procedure's inputs, expanded down to components of intrinsic type.
 
-use camfort_semantics::names::{Resolved, Shape, SymbolId, SymbolType};
+use camfort_semantics::names::{Resolved, Shape, SymbolId, SymbolType, TypeComponent};
 
 use crate::backward::{Type, formula_type};
 
@@ -37,13 +37,12 @@ impl SchemaType {
         let derived = type_.and_then(|type_| type_.derived()).filter(|_| depth < MAX_DEPTH);
         let base = match derived.and_then(|id| resolved.derived_type(id)) {
             Some(table) => {
-                let component = |component: &camfort_semantics::names::TypeComponent| {
+                let component = |component: &TypeComponent| {
                     let type_ = SchemaType::new(resolved, component.type_, component.shape.as_ref(), depth + 1);
                     (component.name.clone(), type_)
                 };
-                ElementType::Object(
-                    table.components.iter().filter(|member| !member.is_procedure).map(component).collect(),
-                )
+                let data_components = table.components.iter().filter(|member| !member.is_procedure);
+                ElementType::Object(data_components.map(component).collect())
             }
             None => ElementType::Intrinsic(type_.map_or(Type::Other, formula_type)),
         };

@@ -84,12 +84,16 @@ impl Entry for RequirementsEntry<'_> {
     fn sentences(&self) -> Vec<(Span, String)> {
         let name = &self.procedure.name;
         let requirement_lines = RequirementLine::group(&self.requirements);
-        let sentences = requirement_lines
-            .iter()
-            .map(|line| format!("{name} requires {}  {}", line.condition(), line.origin_text()));
+        let sentence =
+            |line: &RequirementLine<'_>| format!("{name} requires {}  {}", line.condition(), line.origin_text());
         let undecided = self.undecided.iter();
         let undecided = undecided.map(|failure| format!("{name} requires what is {}", undecided_origin_text(failure)));
-        sentences.chain(undecided).map(|sentence| (self.procedure.span, sentence)).collect()
+        requirement_lines
+            .iter()
+            .map(sentence)
+            .chain(undecided)
+            .map(|sentence| (self.procedure.span, sentence))
+            .collect()
     }
 
     fn json<'e>(&'e self, texts: &'e SourceTexts) -> impl Serialize + 'e {

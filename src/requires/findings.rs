@@ -43,9 +43,7 @@ fn certain_failures(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Ve
             Finding::new(&rules::CALL_ALWAYS_FAILS, location.clone(), "The call always stops the program");
         call.callee.iter().for_each(|callee| finding.add_subject(callee));
         finding.marks.push(Mark { location, label: "never returns".to_owned(), is_primary: true });
-        finding
-            .notes
-            .extend(call.requirements.iter().map(|requirement| Note::Remark(describe_requirement(requirement))));
+        finding.notes.extend(call.requirements.iter().map(requirement_note));
         if call.is_conditional && call.has_message {
             finding.lower_severity(FailureReason::ErrorHandler);
         }
@@ -63,23 +61,21 @@ fn certain_failures(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Ve
         let mut finding = Finding::new(&rules::NEVER_RETURNS, location.clone(), message);
         finding.add_subject(name);
         finding.marks.push(Mark { location, label: "never returns".to_owned(), is_primary: true });
-        finding.notes.extend(
-            outcome.contract.requirements.iter().map(|requirement| Note::Remark(describe_requirement(requirement))),
-        );
+        finding.notes.extend(outcome.contract.requirements.iter().map(requirement_note));
         findings.push(finding);
     }
     findings
 }
 
 /// Describes a requirement in a sentence.
-fn describe_requirement(requirement: &Requirement) -> String {
+fn requirement_note(requirement: &Requirement) -> Note {
     let text = backward::text::text(&requirement.displayed_condition());
     let message = requirement.message.as_ref().map(|message| format!(" \"{message}\"")).unwrap_or_default();
     let description = match requirement.condition.kind() {
         Kind::Logical(false) => "stops".to_owned(),
         _ => format!("requires {text}, or stops"),
     };
-    format!("{description} at {}{message}", format_location(&requirement.location))
+    Note::Remark(format!("{description} at {}{message}", format_location(&requirement.location)))
 }
 
 /// Formats a location as `file:line`.
@@ -94,22 +90,19 @@ fn undocumented_findings(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) 
     let mut comments: Option<String> = None;
     for (position, dummy) in outcome.contract.dummies.iter().enumerate() {
         let root = VariableRoot::Dummy(u32::try_from(position).unwrap_or(u32::MAX));
-        let concerns_dummy = |requirement: &&Requirement| {
-            requirement.condition.first_unknown().is_none() && requirement.condition.mentions(&root)
-        };
+        let concerns_dummy =
+            |requirement: &&Requirement| !requirement.condition.has_unknown() && requirement.condition.mentions(&root);
         let Some(requirement) = outcome.contract.requirements.iter().find(concerns_dummy) else { continue };
         let comments = comments.get_or_insert_with(|| comments_of(tree, unit));
-        let is_mentioned = comments
-            .split(|letter: char| !(letter.is_ascii_alphanumeric() || letter == '_'))
-            .any(|word| word == dummy.name);
-        if is_mentioned {
+        let mut words = comments.split(|letter: char| !(letter.is_ascii_alphanumeric() || letter == '_'));
+        if words.any(|word| word == dummy.name) {
             continue;
         }
         let location = Location::from_span(&tree.source.texts, tree.statements[opening].span);
         let message = format!("No comment documents the requirement on '{}'", dummy.name);
         let mut finding = Finding::new(&rules::REQUIREMENT_UNDOCUMENTED, location, message);
         finding.add_subject(&dummy.name);
-        finding.notes.push(Note::Remark(describe_requirement(requirement)));
+        finding.notes.push(requirement_note(requirement));
         findings.push(finding);
     }
     findings

@@ -73,9 +73,8 @@ fn covered_by_callers<'p>(
     inputs: &GlobalInputs,
 ) -> FxHashSet<FailurePath<'p>> {
     let mut paths = FxHashSet::default();
-    for Requirement { condition, location, call_chain, .. } in
-        procedures.iter().flat_map(|procedure| &procedure.requirements)
-    {
+    let requirements = procedures.iter().flat_map(|procedure| &procedure.requirements);
+    for Requirement { condition, location, call_chain, .. } in requirements {
         if inputs.is_actionable(condition) {
             paths.extend((1..=call_chain.len()).map(|calls| (location, &call_chain[calls..])));
         }

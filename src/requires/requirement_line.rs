@@ -44,12 +44,8 @@ impl<'p> RequirementLine<'p> {
             let length = condition.chars().count();
             let is_printed = is_exact || length <= MAX_LENGTH;
             let parts = atom_count(&formula);
-            let key = (
-                is_exact,
-                is_printed.then(|| condition.clone()),
-                &requirement.location,
-                requirement.message.as_deref(),
-            );
+            let printed = is_printed.then(|| condition.clone());
+            let key = (is_exact, printed, &requirement.location, requirement.message.as_deref());
             let index = *line_indices.entry(key).or_insert(lines.len());
             match lines.get_mut(index) {
                 Some(line) => {
@@ -97,25 +93,25 @@ impl<'p> RequirementLine<'p> {
             other_count => text += &format!(" and {other_count} other paths"),
         }
         if let Some(unknown) = unknown {
-            let effect = match unknown.display_name.is_empty() {
-                true => "decides the path".to_owned(),
-                false => format!("may change '{}'", unknown.display_name),
+            let name = &unknown.display_name;
+            let effect = if name.is_empty() { "decides the path".to_owned() } else { format!("may change '{name}'") };
+            let is_same_file = unknown.location.file == location.file;
+            let origin = if is_same_file {
+                format!("line {}", unknown.location.line)
+            } else {
+                format_location(&unknown.location)
             };
-            let line = unknown.location.line;
-            match unknown.location.file == location.file {
-                true => text += &format!("  (line {line} {effect})"),
-                false => text += &format!("  ({} {effect})", format_location(&unknown.location)),
-            }
+            text += &format!("  ({origin} {effect})");
         }
         text
     }
 }
 
-/// Returns the suffix ` .or. ?` or ` .and. ?` if `visible_condition` omits operands of `condition`, and otherwise an empty string.
-fn omission_suffix(condition: &Formula, visible_condition: &Formula) -> &'static str {
+/// Returns the suffix ` .or. ?` or ` .and. ?` if `displayed` omits operands of `condition`, or else an empty string.
+fn omission_suffix(condition: &Formula, displayed: &Formula) -> &'static str {
     match condition.kind() {
-        Kind::Any(_) if condition != visible_condition => " .or. ?",
-        Kind::All(_) if condition != visible_condition => " .and. ?",
+        Kind::Any(_) if condition != displayed => " .or. ?",
+        Kind::All(_) if condition != displayed => " .and. ?",
         _ => "",
     }
 }

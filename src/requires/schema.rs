@@ -12,7 +12,7 @@ use super::entry::ProcedureRequirements;
 use crate::backward::text::text;
 use crate::backward::{
     Formula, FormulaSubscript, Kind, Real, RelationalOperator, Requirement, SignedRelation, Type, VariableRoot, all,
-    any, build, not,
+    any, as_section, build, not,
 };
 
 /// Builds the schema of a procedure's input. With `approximate`, inexact requirements are included.
@@ -31,20 +31,16 @@ pub fn schema(procedure: &ProcedureRequirements, approximate: bool) -> Value {
         let mut group_properties = Map::new();
         for (variable, type_) in variables {
             let mut variable_schema = type_schema(type_);
-            if let (Some(default), Value::Object(keywords)) =
-                (names.default_value(name, variable), &mut variable_schema)
-            {
-                keywords.insert("default".to_owned(), default);
+            if let Some(default) = names.default_value(name, variable) {
+                variable_schema["default"] = default;
             }
             group_properties.insert(variable.clone(), variable_schema);
         }
         properties.insert(name.clone(), json!({ "type": "object", "properties": group_properties }));
         required.push(name.clone().into());
     }
-    let included = procedure
-        .requirements
-        .iter()
-        .filter(|requirement| approximate || requirement.condition.first_unknown().is_none());
+    let is_included = |requirement: &&Requirement| approximate || !requirement.condition.has_unknown();
+    let included = procedure.requirements.iter().filter(is_included);
     let conditions: Vec<Value> = included.map(|requirement| names.requirement_schema(requirement)).collect();
     let mut document = json!({
         "$schema": "https://json-schema.org/draft/2020-12/schema",
@@ -53,8 +49,8 @@ pub fn schema(procedure: &ProcedureRequirements, approximate: bool) -> Value {
         "properties": properties,
         "required": required,
     });
-    if let (false, Value::Object(keywords)) = (conditions.is_empty(), &mut document) {
-        keywords.insert("allOf".to_owned(), conditions.into());
+    if !conditions.is_empty() {
+        document["allOf"] = conditions.into();
     }
     document
 }
@@ -75,8 +71,8 @@ fn type_schema(schema_type: &SchemaType) -> Value {
     // The first dimension is the outermost array.
     for extent in schema_type.extents.iter().rev() {
         schema = json!({ "type": "array", "items": schema });
-        if let (Some(extent), Value::Object(keywords)) = (extent, &mut schema) {
-            keywords.insert("maxItems".to_owned(), (*extent).into());
+        if let Some(extent) = *extent {
+            schema["maxItems"] = extent.into();
         }
     }
     schema
@@ -98,12 +94,11 @@ struct PropertyPath {
 impl PropertyNames<'_> {
     fn requirement_schema(&self, requirement: &Requirement) -> Value {
         let condition = requirement.displayed_condition();
-        let mut left = Vec::new();
-        let mut schemas = Vec::new();
+        let (mut schemas, mut inexpressible) = (Vec::new(), Vec::new());
         for part in condition.conjuncts() {
             match self.condition_schema(part, false) {
                 Some(schema) => schemas.push(schema),
-                None => left.push(part.clone()),
+                None => inexpressible.push(part.clone()),
             }
         }
         let mut schema = match schemas.len() {
@@ -111,12 +106,10 @@ impl PropertyNames<'_> {
             0 => json!({}),
             _ => json!({ "allOf": schemas }),
         };
-        if let Value::Object(keywords) = &mut schema {
-            let message = requirement.message.as_ref().map(|message| format!(": {message}")).unwrap_or_default();
-            keywords.insert("description".to_owned(), format!("{}{message}", text(&condition)).into());
-            if !left.is_empty() {
-                keywords.insert("x-requires".to_owned(), text(&all(left)).into());
-            }
+        let message = requirement.message.as_ref().map(|message| format!(": {message}")).unwrap_or_default();
+        schema["description"] = format!("{}{message}", text(&condition)).into();
+        if !inexpressible.is_empty() {
+            schema["x-requires"] = text(&all(inexpressible)).into();
         }
         schema
     }
@@ -153,10 +146,7 @@ impl PropertyNames<'_> {
                 ("all", [mask]) => self.elements_schema(mask),
                 _ => None,
             },
-            Kind::ForAll(counter, body) => {
-                let section = crate::backward::as_section(counter, body)?;
-                self.elements_schema(&section)
-            }
+            Kind::ForAll(counter, body) => self.elements_schema(&as_section(counter, body)?),
             Kind::Compare(relation, left, right) => self.comparison_schema(*relation, left, right, is_alternative),
             Kind::Value(_) | Kind::Input(_) | Kind::Component(..) => {
                 self.value_schema(condition, json!({ "const": true }), is_alternative, |value| value.is_logical(true))
@@ -209,16 +199,10 @@ impl PropertyNames<'_> {
         if let Kind::Call(name, arguments) = left.kind() {
             return self.call_comparison_schema(relation, name, arguments, right, is_alternative);
         }
-        let constant = constant_to_json(right, left.type_())?;
-        let schema = match relation {
-            RelationalOperator::Equal => json!({ "const": constant }),
-            RelationalOperator::NotEqual => json!({ "not": { "const": constant } }),
-            _ if matches!(right.kind(), Kind::Text(_)) => return None,
-            RelationalOperator::Less => json!({ "exclusiveMaximum": constant }),
-            RelationalOperator::LessEqual => json!({ "maximum": constant }),
-            RelationalOperator::Greater => json!({ "exclusiveMinimum": constant }),
-            RelationalOperator::GreaterEqual => json!({ "minimum": constant }),
-        };
+        if relation.is_ordering() && matches!(right.kind(), Kind::Text(_)) {
+            return None;
+        }
+        let schema = relation_schema(relation, constant_to_json(right, left.type_())?);
         let is_satisfied_by = |default: &Formula| {
             build::signed_comparison(signed_relation, default.clone(), right.clone()).is_logical(true)
         };
@@ -236,28 +220,20 @@ impl PropertyNames<'_> {
     ) -> Option<Value> {
         let [operand] = arguments else { return None };
         let compare = |relation, bound: Formula| build::compare(relation, operand.clone(), bound);
-        let negated_bound = || build::negative(right.clone());
-        let items = |relation| {
-            let mask = Formula::new(Kind::Compare(SignedRelation::plain(relation), operand.clone(), right.clone()));
-            self.elements_schema(&mask)
-        };
+        let both_signs =
+            || [compare(relation, right.clone()), compare(relation.reversed(), build::negative(right.clone()))];
         match (name, relation) {
             ("abs", RelationalOperator::Less | RelationalOperator::LessEqual) => {
-                let reversed_relation = relation.reversed();
-                self.condition_schema(
-                    &all([compare(relation, right.clone()), compare(reversed_relation, negated_bound())]),
-                    is_alternative,
-                )
+                self.condition_schema(&all(both_signs()), is_alternative)
             }
             ("abs", RelationalOperator::Greater | RelationalOperator::GreaterEqual) => {
-                let reversed_relation = relation.reversed();
-                self.condition_schema(
-                    &any([compare(relation, right.clone()), compare(reversed_relation, negated_bound())]),
-                    is_alternative,
-                )
+                self.condition_schema(&any(both_signs()), is_alternative)
             }
             ("minval", RelationalOperator::Greater | RelationalOperator::GreaterEqual)
-            | ("maxval", RelationalOperator::Less | RelationalOperator::LessEqual) => items(relation),
+            | ("maxval", RelationalOperator::Less | RelationalOperator::LessEqual) => {
+                let mask = Formula::new(Kind::Compare(SignedRelation::plain(relation), operand.clone(), right.clone()));
+                self.elements_schema(&mask)
+            }
             ("size", _) => self.count_schema(relation, operand, right, ["minItems", "maxItems"]),
             ("len_trim", _) => self.count_schema(relation, operand, right, ["minLength", "maxLength"]),
             _ => None,
@@ -296,15 +272,7 @@ impl PropertyNames<'_> {
             _ => left,
         };
         let path = self.path(array)?;
-        let element = constant_to_json(right, left.type_())?;
-        let mut schema = match relation.without_nan() {
-            RelationalOperator::Equal => json!({ "const": element }),
-            RelationalOperator::NotEqual => json!({ "not": { "const": element } }),
-            RelationalOperator::Less => json!({ "exclusiveMaximum": element }),
-            RelationalOperator::LessEqual => json!({ "maximum": element }),
-            RelationalOperator::Greater => json!({ "exclusiveMinimum": element }),
-            RelationalOperator::GreaterEqual => json!({ "minimum": element }),
-        };
+        let mut schema = relation_schema(relation.without_nan(), constant_to_json(right, left.type_())?);
         for _ in 0..array.rank() {
             schema = json!({ "items": schema });
         }
@@ -368,29 +336,33 @@ impl PropertyNames<'_> {
     }
 }
 
-/// Nests a schema inside objects along a path. `is_required` is true if the last property must be present.
-fn nested_schema(steps: &[String], schema: Value, is_required: bool) -> Value {
-    let mut result = schema;
-    for (number, step) in steps.iter().enumerate().rev() {
-        let mut object = json!({ "properties": { step: result } });
-        if let (true, Value::Object(object)) = (is_required && number + 1 == steps.len(), &mut object) {
-            object.insert("required".to_owned(), json!([step]));
-        }
-        result = object;
+/// Returns the schema of the values that are in the given relation to a constant.
+fn relation_schema(relation: RelationalOperator, constant: Value) -> Value {
+    match relation {
+        RelationalOperator::Equal => json!({ "const": constant }),
+        RelationalOperator::NotEqual => json!({ "not": { "const": constant } }),
+        RelationalOperator::Less => json!({ "exclusiveMaximum": constant }),
+        RelationalOperator::LessEqual => json!({ "maximum": constant }),
+        RelationalOperator::Greater => json!({ "exclusiveMinimum": constant }),
+        RelationalOperator::GreaterEqual => json!({ "minimum": constant }),
     }
-    result
+}
+
+/// Nests a schema inside objects along a path. `is_required` is true if the last property must be present.
+fn nested_schema(steps: &[String], mut schema: Value, is_required: bool) -> Value {
+    for (index, step) in steps.iter().enumerate().rev() {
+        schema = json!({ "properties": { step: schema } });
+        if is_required && index + 1 == steps.len() {
+            schema["required"] = json!([step]);
+        }
+    }
+    schema
 }
 
 /// Returns `x` if a condition has the form `x == constant`.
 fn compared_operand(condition: &Formula) -> Option<&Formula> {
-    match condition.kind() {
-        Kind::Compare(relation, left, right)
-            if relation.without_nan() == RelationalOperator::Equal && build::is_constant(right) =>
-        {
-            Some(left)
-        }
-        _ => None,
-    }
+    let Kind::Compare(relation, left, right) = condition.kind() else { return None };
+    (relation.without_nan() == RelationalOperator::Equal && build::is_constant(right)).then_some(left)
 }
 
 fn right_constant(condition: &Formula) -> Option<Value> {

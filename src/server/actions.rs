@@ -22,85 +22,79 @@ pub(super) struct ActionContext<'s> {
     pub background_findings: &'s [Finding],
 }
 
-pub(super) fn actions(subject: &ActionContext<'_>, range: Range) -> Vec<CodeAction> {
+pub(super) fn actions(context: &ActionContext<'_>, range: Range) -> Vec<CodeAction> {
     let (first, last) =
-        (subject.positions.line_column(range.start).line, subject.positions.line_column(range.end).line);
+        (context.positions.line_column(range.start).line, context.positions.line_column(range.end).line);
     let touches = |location: &Location| {
-        location.path == subject.path && location.start.line <= last && first <= location.end.line
+        location.path == context.path && location.start.line <= last && first <= location.end.line
     };
     let mut actions = Vec::new();
-    for finding in subject.outcome.findings.iter().chain(subject.background_findings) {
+    for finding in context.outcome.findings.iter().chain(context.background_findings) {
         let marks = finding.marks.iter().any(|mark| mark.is_primary && touches(&mark.location));
         if marks || touches(&finding.location) {
-            actions.extend(actions_for_finding(subject, finding));
+            actions.extend(actions_for_finding(context, finding));
         }
     }
-    let computations = || subject.outcome.computations.iter();
+    let computations = || context.outcome.computations.iter();
     for computation in computations().filter(|computation| touches(&computation.location)) {
-        actions.extend(insert_action(subject, "Insert the inferred specification", std::iter::once(computation)));
+        actions.extend(insert_action(context, "Insert the inferred specification", std::iter::once(computation)));
         let unit_computations =
             computations().filter(|candidate| candidate.unit == computation.unit && candidate.is_annotated_by_default);
         let title = format!("Insert the inferred specifications of '{}'", computation.unit);
-        actions.extend(insert_action(subject, &title, unit_computations));
+        actions.extend(insert_action(context, &title, unit_computations));
     }
     let mut seen = Vec::new();
     actions.retain(|action| !seen.contains(action) && (seen.push(action.clone()), true).1);
     actions
 }
 
-fn actions_for_finding(subject: &ActionContext<'_>, finding: &Finding) -> Vec<CodeAction> {
+fn actions_for_finding(context: &ActionContext<'_>, finding: &Finding) -> Vec<CodeAction> {
     let mut actions = Vec::new();
-    for suggestion in finding.suggestions.iter().filter(|suggestion| suggestion.location.path == subject.path) {
-        let object = if subject.document.is_fortran { "the code " } else { "" };
+    for suggestion in finding.suggestions.iter().filter(|suggestion| suggestion.location.path == context.path) {
+        let object = if context.document.is_fortran { "the code " } else { "" };
         let title = format!("Change {object}to '{}'", suggestion.replacement);
-        let range = subject.positions.range(&suggestion.location);
-        actions.push(action(subject, title, vec![TextEdit { range, new_text: suggestion.replacement.clone() }]));
+        let range = context.positions.range(&suggestion.location);
+        actions.push(action(context, title, vec![TextEdit { range, new_text: suggestion.replacement.clone() }]));
     }
     if let Some(fix) = &finding.fix {
-        let edits = fix.changes.iter().map(|change| line_change_edit(subject.positions, change)).collect();
+        let edits = fix.changes.iter().map(|change| line_change_edit(context.positions, change)).collect();
         let is_preferred = fix.safe_changes.is_some().then_some(true);
-        actions.push(CodeAction { is_preferred, ..action(subject, fix.description.to_owned(), edits) });
+        actions.push(CodeAction { is_preferred, ..action(context, fix.description.to_owned(), edits) });
     }
-    if subject.document.is_fortran && finding.rule.is_silenceable && finding.location.path == subject.path {
-        actions.push(allow_action(subject, finding));
+    if context.document.is_fortran && finding.rule.is_silenceable && finding.location.path == context.path {
+        actions.push(allow_action(context, finding));
     }
     actions
 }
 
 /// Returns the action that inserts an `allow` comment for a finding.
-fn allow_action(subject: &ActionContext<'_>, finding: &Finding) -> CodeAction {
+fn allow_action(context: &ActionContext<'_>, finding: &Finding) -> CodeAction {
     let line = finding.location.start.line;
-    let blocks = &subject.outcome.foldable_ranges;
+    let blocks = &context.outcome.foldable_ranges;
     let first =
         blocks.iter().find(|(first, last)| (first + 1..=*last).contains(&line)).map_or(line, |(first, _)| *first);
-    let blanks: &[u8] = match subject.outcome.is_fixed_form {
-        true => b"",
-        false => {
-            let text = subject.positions.line(first);
-            &text[..text.iter().take_while(|&&byte| byte == b' ' || byte == b'\t').count()]
-        }
-    };
+    let text: &[u8] = if context.outcome.is_fixed_form { b"" } else { context.positions.line(first) };
+    let blanks = &text[..text.iter().take_while(|&&byte| byte == b' ' || byte == b'\t').count()];
     let comment = format!("! camfort: allow({})", finding.rule.code);
     let text = [blanks, comment.as_bytes()].concat();
-    let edit = insertion_edit(subject.positions, &LineInsertion { before_line: first, text });
-    action(subject, format!("Allow {} here", finding.rule.code), vec![edit])
+    let edit = insertion_edit(context.positions, &LineInsertion { before_line: first, text });
+    action(context, format!("Allow {} here", finding.rule.code), vec![edit])
 }
 
 /// Returns the action that inserts the missing specifications of the given computations.
 fn insert_action<'c>(
-    subject: &ActionContext<'_>,
+    context: &ActionContext<'_>,
     title: &str,
     computations: impl Iterator<Item = &'c AssistedComputation>,
 ) -> Option<CodeAction> {
     let insertions = computations.flat_map(|computation| &computation.insertions);
-    let edits: Vec<TextEdit> =
-        insertions.map(|line_insertion| insertion_edit(subject.positions, line_insertion)).collect();
+    let edits: Vec<TextEdit> = insertions.map(|insertion| insertion_edit(context.positions, insertion)).collect();
     let kind = Some(CodeActionKind::RefactorRewrite);
-    (!edits.is_empty()).then(|| CodeAction { kind, ..action(subject, title.to_owned(), edits) })
+    (!edits.is_empty()).then(|| CodeAction { kind, ..action(context, title.to_owned(), edits) })
 }
 
-fn action(subject: &ActionContext<'_>, title: String, edits: Vec<TextEdit>) -> CodeAction {
-    let changes = HashMap::from([(subject.document.uri.clone(), edits)]);
+fn action(context: &ActionContext<'_>, title: String, edits: Vec<TextEdit>) -> CodeAction {
+    let changes = HashMap::from([(context.document.uri.clone(), edits)]);
     let edit = WorkspaceEdit { changes: Some(changes), ..WorkspaceEdit::default() };
     CodeAction { title, kind: Some(CodeActionKind::QuickFix), edit: Some(edit), ..CodeAction::default() }
 }

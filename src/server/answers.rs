@@ -49,15 +49,10 @@ pub(super) fn answer(
             Ok(hover(outcome, &array_axes(&view, &board.axes()), path, &positions, cursor))
         }),
         "textDocument/codeAction" => respond(request, |parameters: CodeActionParams| {
-            let background = &board.background_findings(path, &analysis.document);
-            let subject = ActionContext {
-                document: &analysis.document,
-                path,
-                positions: &positions,
-                outcome,
-                background_findings: background,
-            };
-            let mut actions = actions::actions(&subject, parameters.range);
+            let document = &analysis.document;
+            let background_findings = &board.background_findings(path, document);
+            let context = ActionContext { document, path, positions: &positions, outcome, background_findings };
+            let mut actions = actions::actions(&context, parameters.range);
             if let Some(requested_kinds) = parameters.context.only {
                 let is_wanted = |kind: &gen_lsp_types::CodeActionKind| {
                     let kind = kind.to_string();

@@ -4,12 +4,6 @@
 //! catalogue of namelist groups. The worker thread's findings are published at once. They are published again together
 //! with this thread's findings, because the protocol has one list of diagnostics per document.
 
-use std::collections::{BTreeSet, HashMap};
-use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::path::{Path, PathBuf};
-use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
-use std::time::Duration;
-
 use camfort_diagnostics::baseline::Baseline;
 use camfort_diagnostics::{Finding, paths};
 use camfort_inputs::namelists::Catalogue;
@@ -22,18 +16,19 @@ use camfort_source::SourceTexts;
 use crossbeam_channel::Sender;
 use gen_lsp_types::{Diagnostic, PublishDiagnosticsParams};
 use lsp_server::{Message, Notification};
+use std::collections::{BTreeSet, HashMap};
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 
 use super::comparison::ProjectComparison;
 use super::diagnostics::{diagnostics, move_to_new_lines};
 use super::documents::{Documents, OpenDocument};
 use super::lines::PositionMap;
 use super::namelist::NamelistIndex;
-use super::queue::{Job, JobQueue};
+use super::queue::{IDLE_DELAY, Job, JobQueue};
 use super::settings::DataSettings;
 use camfort_linter::{Lint, LintOptions};
-
-/// The time without a change after which the user is assumed to have stopped typing.
-const IDLE_DELAY: Duration = Duration::from_millis(400);
 
 /// The documents that are waiting for background analysis.
 #[derive(Debug, Default)]
@@ -76,9 +71,9 @@ impl WaitingDocuments {
                 state = self.changed.wait(state).unwrap_or_else(PoisonError::into_inner);
                 continue;
             }
-            let wait_result = self.changed.wait_timeout(state, IDLE_DELAY).unwrap_or_else(PoisonError::into_inner);
-            state = wait_result.0;
-            if wait_result.1.timed_out()
+            let timeout;
+            (state, timeout) = self.changed.wait_timeout(state, IDLE_DELAY).unwrap_or_else(PoisonError::into_inner);
+            if timeout.timed_out()
                 && !state.is_closed
                 && let Some(path) = state.documents.pop_first()
             {

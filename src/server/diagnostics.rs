@@ -7,7 +7,7 @@ use camfort_diagnostics::counts::capitalised;
 use camfort_diagnostics::{Finding, Severity, rules};
 use camfort_project::workspace::changes::LineMap;
 use gen_lsp_types::{
-    Code, Diagnostic, DiagnosticRelatedInformation, DiagnosticSeverity, DiagnosticTag, Location as PlaceOfFile,
+    Code, Diagnostic, DiagnosticRelatedInformation, DiagnosticSeverity, DiagnosticTag, Location as ProtocolLocation,
     Message, Range, Uri,
 };
 
@@ -21,11 +21,10 @@ pub(super) fn diagnostics(
     uri: &Uri,
     positions: &PositionMap<'_>,
 ) -> Vec<Diagnostic> {
-    let local_findings = findings.iter().filter(|finding| finding.location.path == path);
-    let (modules, other_findings): (Vec<_>, Vec<_>) =
-        local_findings.partition(|finding| finding.rule == &rules::MODULE_NOT_FOUND);
+    let local = findings.iter().filter(|finding| finding.location.path == path);
+    let (modules, others): (Vec<_>, Vec<_>) = local.partition(|finding| finding.rule == &rules::MODULE_NOT_FOUND);
     let modules = combine_missing_modules(&modules);
-    modules.iter().chain(other_findings).map(|finding| diagnostic(finding, path, uri, positions)).collect()
+    modules.iter().chain(others).map(|finding| diagnostic(finding, path, uri, positions)).collect()
 }
 
 /// Combines the findings about missing modules into the first one, which then names each module once.
@@ -76,7 +75,7 @@ fn diagnostic(finding: &Finding, path: &Path, uri: &Uri, positions: &PositionMap
     sentences.extend(finding.help.as_deref().map(capitalised));
     let labelled_marks = finding.marks.iter().filter(|mark| is_in_document(&mark.location) && !mark.label.is_empty());
     let related_information = labelled_marks.map(|mark| DiagnosticRelatedInformation {
-        location: PlaceOfFile { uri: uri.clone(), range: positions.range(&mark.location) },
+        location: ProtocolLocation { uri: uri.clone(), range: positions.range(&mark.location) },
         message: mark.label.clone(),
     });
     Diagnostic {

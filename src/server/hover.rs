@@ -45,8 +45,7 @@ fn hovered_item<'o>(
     let reads = arrays.flat_map(|array| array.reads.iter().map(move |read| (&read.location, array)));
     let reads_at_cursor = reads.filter(|(location, _)| location.path == path && contains_position(location, cursor));
     // Among nested references, the innermost one begins last.
-    let innermost = reads_at_cursor.max_by_key(|(location, _)| location.start);
-    if let Some((location, array)) = innermost {
+    if let Some((location, array)) = reads_at_cursor.max_by_key(|(location, _)| location.start) {
         return Some((location, vec![array]));
     }
     if let Some(specification) =

@@ -73,10 +73,10 @@ pub fn serve(connection: &Connection, driver: Driver, load: &LoadSettings<'_>) -
         let builder = std::thread::Builder::new().stack_size(STACK_BYTES);
         let thread = builder.spawn_scoped(scope, || worker.run()).context("no thread could be started")?;
         let listener = Listener { connection, documents: &documents, queue: &queue };
-        let ended = listener.listen();
+        let result = listener.listen();
         queue.close();
         let _ = thread.join();
-        ended
+        result
     })
 }
 
@@ -138,12 +138,8 @@ impl Listener<'_> {
     fn listen(&self) -> anyhow::Result<()> {
         for message in &self.connection.receiver {
             match message {
-                Message::Request(request) => {
-                    if self.connection.handle_shutdown(&request)? {
-                        return Ok(());
-                    }
-                    self.request(request);
-                }
+                Message::Request(request) if self.connection.handle_shutdown(&request)? => return Ok(()),
+                Message::Request(request) => self.request(request),
                 Message::Notification(notification) => self.notification(notification),
                 Message::Response(_) => {}
             }
@@ -205,10 +201,11 @@ impl Listener<'_> {
         let (uri, version, text) = (opened.uri, opened.version, opened.text.into());
         let document = OpenDocument { uri, version, text, is_fortran };
         self.documents.open(path.clone(), document);
-        match is_saved {
-            true => self.queue.add(Job::Check(path)),
+        if is_saved {
+            self.queue.add(Job::Check(path));
+        } else {
             // Other files may depend on this one.
-            false => self.refresh([path]),
+            self.refresh([path]);
         }
     }
 

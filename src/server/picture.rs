@@ -21,8 +21,7 @@ pub(super) fn picture<'o>(offsets: impl Iterator<Item = &'o [Option<i64>]> + Clo
     let reads = Reads::new(offsets)?;
     let range = |axis: usize| {
         let axis_offsets = reads.offsets.iter().map(|offset| offset.get(axis).copied().unwrap_or(0));
-        let (low, high) = axis_offsets.fold((0, 0), |(low, high), offset| (low.min(offset), high.max(offset)));
-        (low, high)
+        axis_offsets.fold((0, 0), |(low, high), offset| (low.min(offset), high.max(offset)))
     };
     let ranges = [range(0), range(1), range(2)];
     let fits = |(low, high): (i64, i64), limit: i64| high.checked_sub(low).is_some_and(|width| width < limit);
@@ -36,8 +35,8 @@ pub(super) fn picture<'o>(offsets: impl Iterator<Item = &'o [Option<i64>]> + Clo
             let _ = writeln!(text, "dimension {}: {}", reads.dimensions[2], format_signed(layer));
         }
         for row in (bottom..=top).rev() {
-            let signs: Vec<&str> = (left..=right).map(|column| reads.cell_symbol([column, row, layer])).collect();
-            let _ = writeln!(text, "  {}", signs.join(" "));
+            let symbols: Vec<&str> = (left..=right).map(|column| reads.cell_symbol([column, row, layer])).collect();
+            let _ = writeln!(text, "  {}", symbols.join(" "));
         }
     }
     Some(text)
@@ -49,10 +48,10 @@ impl Reads {
         let offset = |offsets: &[Option<i64>], dimension: usize| offsets.get(dimension).copied().flatten().unwrap_or(0);
         let is_varying = |&dimension: &usize| offsets.clone().any(|read| offset(read, dimension) != 0);
         let dimensions: Vec<usize> = (0..rank).filter(is_varying).collect();
-        let is_seen = (1..=3).contains(&dimensions.len());
+        let is_drawable = (1..=3).contains(&dimensions.len());
         let project = |read: &[Option<i64>]| dimensions.iter().map(|&dimension| offset(read, dimension)).collect();
         let offsets = offsets.clone().map(project).collect();
-        is_seen.then(|| Reads { dimensions: dimensions.iter().map(|dimension| dimension + 1).collect(), offsets })
+        is_drawable.then(|| Reads { dimensions: dimensions.iter().map(|dimension| dimension + 1).collect(), offsets })
     }
 
     fn legend(&self) -> String {

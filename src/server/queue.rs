@@ -11,7 +11,7 @@ use std::time::Duration;
 use lsp_server::{Request, RequestId};
 
 /// The idle time after which the user is assumed to have stopped typing.
-const IDLE_DELAY: Duration = Duration::from_millis(400);
+pub(super) const IDLE_DELAY: Duration = Duration::from_millis(400);
 
 /// A unit of work for the worker thread.
 #[derive(Debug)]
@@ -80,10 +80,10 @@ impl JobQueue {
     /// Cancels a request, and returns its id if the worker had not started on it.
     pub(super) fn cancel(&self, id: &RequestId) -> Option<RequestId> {
         let mut state = self.lock();
-        if let Some((running, is_unwanted)) = &mut state.running_request
+        if let Some((running, is_cancelled)) = &mut state.running_request
             && running == id
         {
-            *is_unwanted = true;
+            *is_cancelled = true;
             return None;
         }
         let position = state.requests.iter().position(|(request, _)| request.id == *id)?;
@@ -130,7 +130,7 @@ impl JobQueue {
 
     /// Ends the current request, and returns whether its answer is still wanted.
     pub(super) fn end_request(&self) -> bool {
-        self.lock().running_request.take().is_none_or(|(_, is_unwanted)| !is_unwanted)
+        self.lock().running_request.take().is_none_or(|(_, is_cancelled)| !is_cancelled)
     }
 
     /// Drops the pending check of a document that was closed.

@@ -7,7 +7,7 @@ use camfort_diagnostics::paths;
 use camfort_project::analysis::Session;
 use camfort_stencil::assist::RegionMention;
 use camfort_stencil::{Assist, AssistOutcome};
-use gen_lsp_types::{Location as PlaceOfFile, Position, TextEdit, Uri, WorkspaceEdit};
+use gen_lsp_types::{Location, Position, TextEdit, Uri, WorkspaceEdit};
 
 use super::lines::{PositionMap, contains_position};
 
@@ -29,18 +29,18 @@ impl RegionNavigator<'_> {
     }
 
     /// Returns the location at which the region variable at a position is declared.
-    pub(super) fn declaration(&self, position: Position) -> Option<PlaceOfFile> {
+    pub(super) fn declaration(&self, position: Position) -> Option<Location> {
         let cursor_mention = self.mention(position)?;
         let is_wanted =
             |mention: &&RegionMention| mention.is_declaration && mention.variable == cursor_mention.variable;
         if cursor_mention.file == self.path {
             let declaration = self.outcome.regions.iter().find(is_wanted)?;
-            return Some(PlaceOfFile { uri: self.uri.clone(), range: self.positions.range(&declaration.location) });
+            return Some(Location { uri: self.uri.clone(), range: self.positions.range(&declaration.location) });
         }
         let (text, mentions) = self.mentions_in(&cursor_mention.file)?;
         let declaration = mentions.iter().find(is_wanted)?;
         let range = PositionMap::new(&text).range(&declaration.location);
-        Some(PlaceOfFile { uri: paths::uri(&cursor_mention.file).into(), range })
+        Some(Location { uri: paths::uri(&cursor_mention.file).into(), range })
     }
 
     /// Returns the edits that rename the region variable at a position in all files.
@@ -54,13 +54,8 @@ impl RegionNavigator<'_> {
         changes.extend(self.edits(self.uri, self.positions, &self.outcome.regions, variable, name)?);
         for path in self.other_files_containing(&variable.name) {
             if let Some((text, mentions)) = self.mentions_in(&path) {
-                changes.extend(self.edits(
-                    &paths::uri(&path).into(),
-                    &PositionMap::new(&text),
-                    &mentions,
-                    variable,
-                    name,
-                )?);
+                let (uri, positions): (Uri, _) = (paths::uri(&path).into(), PositionMap::new(&text));
+                changes.extend(self.edits(&uri, &positions, &mentions, variable, name)?);
             }
         }
         Ok(WorkspaceEdit { changes: Some(changes), ..WorkspaceEdit::default() })
@@ -75,11 +70,9 @@ impl RegionNavigator<'_> {
         variable: &camfort_stencil::assist::RegionVariable,
         name: &str,
     ) -> Result<Option<(Uri, Vec<TextEdit>)>, String> {
-        let edits: Vec<TextEdit> = mentions
-            .iter()
-            .filter(|mention| mention.variable == *variable)
-            .map(|mention| TextEdit { range: positions.range(&mention.location), new_text: name.to_owned() })
-            .collect();
+        let edit =
+            |mention: &RegionMention| TextEdit { range: positions.range(&mention.location), new_text: name.into() };
+        let edits: Vec<TextEdit> = mentions.iter().filter(|mention| mention.variable == *variable).map(edit).collect();
         let is_taken = |mention: &RegionMention| mention.variable.name == name.to_ascii_lowercase();
         if !edits.is_empty() && variable.name != name.to_ascii_lowercase() && mentions.iter().any(is_taken) {
             return Err(format!("'{}' already has a region variable '{name}'", uri.as_ref()));
@@ -111,9 +104,9 @@ impl RegionNavigator<'_> {
 ///
 /// If the name is invalid.
 pub(super) fn check_name(name: &str) -> Result<(), String> {
-    let begins = name.starts_with(|first: char| first.is_ascii_alphabetic());
-    match begins && name.chars().all(|character| character.is_ascii_alphanumeric() || character == '_') {
-        true => Ok(()),
-        false => Err(format!("'{name}' is not a valid name: use a letter followed by letters, digits or underscores")),
+    let starts_with_letter = name.starts_with(|first: char| first.is_ascii_alphabetic());
+    if starts_with_letter && name.chars().all(|character| character.is_ascii_alphanumeric() || character == '_') {
+        return Ok(());
     }
+    Err(format!("'{name}' is not a valid name: use a letter followed by letters, digits or underscores"))
 }

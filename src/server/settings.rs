@@ -62,13 +62,8 @@ impl Default for ServerSettings {
     fn default() -> Self {
         let StencilOptions { solver, rules, mut levels, .. } = StencilOptions::default();
         levels.set(&CALL_ALWAYS_FAILS, Level::Off);
-        let requires = RequireOptions {
-            solver,
-            failures: FailureOptions::default(),
-            rules,
-            levels: levels.clone(),
-            schema_entry: None,
-        };
+        let failures = FailureOptions::default();
+        let requires = RequireOptions { solver, failures, rules, levels: levels.clone(), schema_entry: None };
         let shapes = ShapeOptions {
             solver,
             report_possible: false,

@@ -9,10 +9,8 @@ use super::lines::PositionMap;
 
 /// Returns the specifications and region variables of a document, in source order.
 pub(super) fn symbols(outcome: &AssistOutcome, positions: &PositionMap<'_>) -> Vec<DocumentSymbol> {
-    let specifications = outcome
-        .specifications
-        .iter()
-        .map(|specification| (&specification.location, specification.text.clone(), SymbolKind::Property));
+    let specifications = outcome.specifications.iter();
+    let specifications = specifications.map(|spec| (&spec.location, spec.text.clone(), SymbolKind::Property));
     let declared = outcome.regions.iter().filter(|mention| mention.is_declaration);
     let declared = declared.map(|mention| (&mention.location, mention.variable.name.clone(), SymbolKind::Constant));
     let mut entries: Vec<(&Location, String, SymbolKind)> = specifications.chain(declared).collect();

@@ -110,10 +110,8 @@ fn read_line_end(input: &mut impl BufRead) -> io::Result<String> {
 /// Reads a body. Memory grows with the bytes that arrive, not with the announced length.
 fn read_body(input: &mut impl BufRead, length: u64) -> io::Result<Vec<u8>> {
     let mut body = Vec::new();
-    match input.take(length).read_to_end(&mut body)? as u64 == length {
-        true => Ok(body),
-        false => Err(io::ErrorKind::UnexpectedEof.into()),
-    }
+    let is_complete = input.take(length).read_to_end(&mut body)? as u64 == length;
+    if is_complete { Ok(body) } else { Err(io::ErrorKind::UnexpectedEof.into()) }
 }
 
 fn parse(body: &[u8]) -> Result<Message, Rejection> {

@@ -92,21 +92,17 @@ impl Worker<'_> {
                 Some(document.text.as_bytes().to_vec())
             };
             let mut options = SourceOptions { files: source.files.clone().with_overlay(overlay), ..source };
-            let reads = InputLog::start(&mut options);
+            let input_log = InputLog::start(&mut options);
             let search = ModuleSearch::new(&options);
             let modules = self.driver.map(&paths, |path| search.scan_file(path).modules);
             let mut state = WorkerState { paths, modules, analyses: HashMap::new(), has_changed_sources: true };
             self.check_all();
-            let cache = ResultCache::new(None, Arc::clone(&reads));
+            let cache = ResultCache::new(None, Arc::clone(&input_log));
             loop {
                 let project =
                     Project::new(&state.paths, state.modules.concat(), options.clone()).with_cache(Some(&cache));
-                match self.work_on_project(
-                    (&project, &reads),
-                    &assist,
-                    (&lint, &inputs, &data, guard.as_ref()),
-                    &mut state,
-                ) {
+                let background = (&lint, &inputs, &data[..], guard.as_ref());
+                match self.work_on_project((&project, &input_log), &assist, background, &mut state) {
                     NextStep::NewSession | NextStep::RebuildProject => {}
                     NextStep::ReloadSettings => break,
                     NextStep::Stop => return,
@@ -118,7 +114,7 @@ impl Worker<'_> {
     /// Works until the project must be rebuilt, with the background thread running alongside.
     fn work_on_project(
         &self,
-        (project, reads): (&Project, &InputLog),
+        (project, input_log): (&Project, &InputLog),
         assist: &AssistOptions,
         (lint, inputs, data, guard): (&LintOptions, &InputOptions, &[DataSettings], Option<&GuardSettings>),
         state: &mut WorkerState,
@@ -131,20 +127,10 @@ impl Worker<'_> {
             settings,
             driver: &self.driver,
         });
-        let log = |message| self.log(MessageType::Warning, message);
+        let log = &|message| self.log(MessageType::Warning, message);
         let (documents, board, queue) = (self.documents, &self.board, self.queue);
-        let background = BackgroundAnalysis {
-            project,
-            input_log: reads,
-            lint,
-            inputs,
-            data,
-            comparison,
-            documents,
-            board,
-            queue,
-            log: &log,
-        };
+        let background =
+            BackgroundAnalysis { project, input_log, lint, inputs, data, comparison, documents, board, queue, log };
         std::thread::scope(|scope| {
             let builder = std::thread::Builder::new().stack_size(STACK_BYTES);
             if let Err(error) = builder.spawn_scoped(scope, || background.run(&waiting)) {
@@ -216,10 +202,7 @@ impl Worker<'_> {
             if let (Job::Answer(request, _), Some(analysis)) = (job, state.analyses.get(&path)) {
                 let id = request.id.clone();
                 let response = answers::answer(request, &path, analysis, session, &self.board);
-                let response = match self.queue.end_request() {
-                    true => response,
-                    false => cancelled_response(id),
-                };
+                let response = if self.queue.end_request() { response } else { cancelled_response(id) };
                 self.send(response.into());
             }
         }
@@ -260,10 +243,8 @@ impl Worker<'_> {
                 session.query_file(view, |assist, context| {
                     let (outcome, options) = (assist.analyse(view, context), assist.options());
                     let reporter = Reporter { rules: options.rules, levels: &options.levels };
-                    AssistOutcome {
-                        findings: reporter.findings(&FileContext::new(view), None, FILE_FAMILIES, outcome.findings),
-                        ..outcome
-                    }
+                    let findings = reporter.findings(&FileContext::new(view), None, FILE_FAMILIES, outcome.findings);
+                    AssistOutcome { findings, ..outcome }
                 })
             })
         };

@@ -50,9 +50,8 @@ impl Analysis for Survey {
         let location_of = |assignment: &Assignment| (assignment.unit.clone(), assignment.line, assignment.column);
         for configuration in view.configurations()[1..].iter().map(analyse) {
             let known_locations: FxHashSet<_> = merged.assignments.iter().map(location_of).collect();
-            merged.assignments.extend(
-                configuration.assignments.into_iter().filter(|new| !known_locations.contains(&location_of(new))),
-            );
+            let is_new = |assignment: &Assignment| !known_locations.contains(&location_of(assignment));
+            merged.assignments.extend(configuration.assignments.into_iter().filter(is_new));
             merged.sizes = merged.sizes.with_configuration(configuration.sizes);
         }
         merged.sizes.statements = view.statement_count() as u64;

@@ -65,23 +65,23 @@ pub(super) fn classify(left: Option<&[IndexForm]>, reads: &[SurveyRead], is_arra
         return ReadClasses { category, shape: None };
     }
     let left = left.unwrap_or_default();
-    let scans = scaled_axes(reads);
+    let axes = scaled_axes(reads);
     if left_class != LeftClass::Other {
-        category.relation = Some(relation(left, scans.as_deref()));
+        category.relation = Some(relation(left, axes.as_deref()));
     }
     let is_related = category.relation.is_some_and(|relation| relation != Relation::Inconsistent);
     let shifts = if is_related { left_offsets(left).unwrap_or_default() } else { BTreeMap::new() };
     let unshifted_points = offset_vectors(reads, &BTreeMap::new());
     let relative = offset_vectors(reads, &shifts);
     category.relativised = relative != unshifted_points;
-    category.contiguity = Some(match scans {
+    category.contiguity = Some(match axes {
         Some(_) => pattern::contiguity(&relative),
         // Reads along different variables are never adjacent.
         None => super::class::Contiguity::Disjoint,
     });
     category.position = Some(pattern::position(&relative));
     category.reuse = Some(if has_repeated_read(reads) { Reuse::Repeated } else { Reuse::Once });
-    let shape = (right.is_neighbourhood() && scans.is_some()).then(|| pattern::format_offsets(&relative));
+    let shape = (right.is_neighbourhood() && axes.is_some()).then(|| pattern::format_offsets(&relative));
     ReadClasses { category, shape }
 }
 
@@ -92,6 +92,7 @@ pub(super) fn reference_count(reads: &[SurveyRead]) -> usize {
 }
 
 /// Which forms of subscript, such as `i + c`, occur in the reads of one array.
+#[derive(Default)]
 struct PresentForms {
     neighbour: bool,
     affine: bool,
@@ -101,7 +102,7 @@ struct PresentForms {
 
 impl PresentForms {
     fn new<'a>(indices: impl IntoIterator<Item = &'a IndexForm>) -> Self {
-        let mut forms = PresentForms { neighbour: false, affine: false, absolute: false, other: false };
+        let mut forms = PresentForms::default();
         for index in indices {
             match index {
                 IndexForm::Neighbour(..) => forms.neighbour = true,
@@ -127,32 +128,32 @@ fn split_index(index: &IndexForm) -> Option<(ScaledAxis, i64)> {
 /// Returns the loop variable and factor that the reads use in each dimension, with `None` for a dimension where all
 /// reads are absolute. The whole result is `None` if the reads disagree.
 fn scaled_axes(reads: &[SurveyRead]) -> Option<Vec<Option<ScaledAxis>>> {
-    let mut scans: Vec<Option<ScaledAxis>> = vec![None; reads.first()?.indices.len()];
+    let mut axes: Vec<Option<ScaledAxis>> = vec![None; reads.first()?.indices.len()];
     for read in reads {
-        if read.indices.len() != scans.len() {
+        if read.indices.len() != axes.len() {
             return None;
         }
-        for (dimension_scan, index) in scans.iter_mut().zip(&read.indices) {
-            if let Some((scan, _)) = split_index(index)
-                && *dimension_scan.get_or_insert(scan) != scan
+        for (known_axis, index) in axes.iter_mut().zip(&read.indices) {
+            if let Some((axis, _)) = split_index(index)
+                && *known_axis.get_or_insert(axis) != axis
             {
                 return None;
             }
         }
     }
-    Some(scans)
+    Some(axes)
 }
 
 /// Compares the loop variables on the left side of an assignment with `right`, the loop variables of an array's reads.
 fn relation(left: &[IndexForm], right: Option<&[Option<ScaledAxis>]>) -> Relation {
     let (Some(right), Some(_)) = (right, left_offsets(left)) else { return Relation::Inconsistent };
-    let with_dimensions = |scans: &mut dyn Iterator<Item = Option<ScaledAxis>>| -> BTreeSet<(usize, ScaledAxis)> {
-        scans.enumerate().filter_map(|(dimension, scan)| Some((dimension, scan?))).collect()
+    let with_dimensions = |axes: &mut dyn Iterator<Item = Option<ScaledAxis>>| -> BTreeSet<(usize, ScaledAxis)> {
+        axes.enumerate().filter_map(|(dimension, axis)| Some((dimension, axis?))).collect()
     };
-    let on_left = with_dimensions(&mut left.iter().map(|index| split_index(index).map(|(scan, _)| scan)));
+    let on_left = with_dimensions(&mut left.iter().map(|index| split_index(index).map(|(axis, _)| axis)));
     let on_right = with_dimensions(&mut right.iter().copied());
     let without_dimensions =
-        |scans: &BTreeSet<(usize, ScaledAxis)>| scans.iter().map(|&(_, scan)| scan).collect::<BTreeSet<ScaledAxis>>();
+        |axes: &BTreeSet<(usize, ScaledAxis)>| axes.iter().map(|&(_, axis)| axis).collect::<BTreeSet<ScaledAxis>>();
     let (left, right) = (without_dimensions(&on_left), without_dimensions(&on_right));
     match (left.is_subset(&right), left.is_superset(&right)) {
         (true, true) if on_left == on_right => Relation::Direct,
@@ -167,8 +168,8 @@ fn relation(left: &[IndexForm], right: Option<&[Option<ScaledAxis>]>) -> Relatio
 /// `b(i,i+1)`.
 fn left_offsets(left: &[IndexForm]) -> Option<BTreeMap<ScaledAxis, i64>> {
     let mut shifts = BTreeMap::new();
-    for (scan, offset) in left.iter().filter_map(split_index) {
-        if *shifts.entry(scan).or_insert(offset) != offset {
+    for (axis, offset) in left.iter().filter_map(split_index) {
+        if *shifts.entry(axis).or_insert(offset) != offset {
             return None;
         }
     }
@@ -178,8 +179,8 @@ fn left_offsets(left: &[IndexForm]) -> Option<BTreeMap<ScaledAxis, i64>> {
 /// Returns the offsets of the reads, after subtracting `shifts`, the offsets on the assignment's left side.
 fn offset_vectors(reads: &[SurveyRead], shifts: &BTreeMap<ScaledAxis, i64>) -> BTreeSet<OffsetVector> {
     let component = |index: &IndexForm| {
-        let (scan, offset) = split_index(index)?;
-        Some(offset.saturating_sub(shifts.get(&scan).copied().unwrap_or(0)))
+        let (axis, offset) = split_index(index)?;
+        Some(offset.saturating_sub(shifts.get(&axis).copied().unwrap_or(0)))
     };
     reads.iter().map(|read| read.indices.iter().map(component).collect()).collect()
 }

@@ -115,8 +115,8 @@ fn normalised<K: Ord + Clone>(histogram: &Histogram<K>) -> Histogram<K> {
     shares(histogram, histogram.values().sum())
 }
 
-/// Converts counts to fractions of `total`, in units of `1 / ALL_SHARES`. Running sums are rounded instead of single
-/// counts, so that the fractions add up exactly.
+/// Converts counts to fractions of `total`, in units of `1 / NORMALISED_TOTAL`. Running sums are rounded instead of
+/// single counts, so that the fractions add up exactly.
 fn shares<K: Ord + Clone>(histogram: &Histogram<K>, total: u64) -> Histogram<K> {
     let share =
         |count: u64| (u128::from(count) * u128::from(NORMALISED_TOTAL)).checked_div(u128::from(total)).unwrap_or(0);

@@ -76,8 +76,8 @@ pub struct ArrayRow {
     pub dimensionality: u32,
     /// Number of references to the array.
     pub reference_count: u32,
-    /// The stencil as a list of offsets, such as `(-1) (0) (1)`, if the reads form a stencil. [`parse_offsets`] parses the
-    /// text.
+    /// The stencil as a list of offsets, such as `(-1) (0) (1)`, if the reads form a stencil. [`parse_offsets`] parses
+    /// the text.
     pub shape: Option<String>,
     /// The kind of specification that is inferred, or the reason why there is none.
     pub outcome: SpecificationOutcome,
@@ -87,22 +87,22 @@ pub struct ArrayRow {
 
 /// Classifies the computations of one file. `paper` is whether the computations were found as in the paper and CamFort.
 pub fn survey(tree: &Tree, bytes: &[u8], computations: &[SurveyComputation], paper: bool) -> FileSurvey {
-    let insertion_points = InsertionPoints::new(tree, computations.iter().map(|formed| &formed.computation));
+    let insertion_points = InsertionPoints::new(tree, computations.iter().map(|surveyed| &surveyed.computation));
     FileSurvey {
         sizes: Sizes::from_file(bytes, tree),
-        assignments: computations.iter().map(|formed| assignment(tree, formed, &insertion_points, paper)).collect(),
+        assignments: computations.iter().map(|surveyed| assignment(tree, surveyed, &insertion_points, paper)).collect(),
     }
 }
 
 fn assignment(
     tree: &Tree,
-    formed: &SurveyComputation,
+    surveyed: &SurveyComputation,
     insertion_points: &InsertionPoints<'_>,
     paper: bool,
 ) -> Assignment {
-    let computation = &formed.computation;
+    let computation = &surveyed.computation;
     let (_, start, _) = tree.source.texts.locate(tree.statements[computation.statement].span);
-    let arrays = computation.arrays.iter().zip(&formed.reads).map(|(array, reads)| {
+    let arrays = computation.arrays.iter().zip(&surveyed.reads).map(|(array, reads)| {
         let spelling = match array {
             Ok(access) => &access.spelling,
             Err(undescribed) => &undescribed.spelling,
@@ -118,7 +118,7 @@ fn assignment(
             (Ok(_), None) => outcome::outcome(&specifications),
         };
         let is_array = !matches!(array, Err(undescribed) if undescribed.reason == Reason::UndeclaredArray);
-        let classified = classify::classify(formed.left.as_deref(), reads, is_array);
+        let classified = classify::classify(surveyed.left.as_deref(), reads, is_array);
         ArrayRow {
             array: spelling.clone(),
             category: classified.category,
@@ -134,7 +134,7 @@ fn assignment(
         column: start.column,
         unit: tree.unit_path(computation.unit),
         is_root: computation.is_root,
-        flow_length: formed.contributing_assignments as u32,
+        flow_length: surveyed.contributing_assignments as u32,
         arrays: arrays.collect(),
     }
 }

@@ -27,12 +27,7 @@ pub enum SpecificationOutcome {
 impl SpecificationOutcome {
     /// Returns every outcome, in the order in which tables list them.
     pub fn all() -> impl Iterator<Item = SpecificationOutcome> {
-        let specified = [
-            SpecificationOutcome::Exact,
-            SpecificationOutcome::AtMost,
-            SpecificationOutcome::AtLeast,
-            SpecificationOutcome::Both,
-        ];
+        let specified = [Self::Exact, Self::AtMost, Self::AtLeast, Self::Both];
         specified.into_iter().chain(Reason::ALL.into_iter().map(SpecificationOutcome::Nothing))
     }
 
@@ -147,9 +142,8 @@ impl OperatorCounts {
     fn add(&mut self, region: &Region) {
         match region {
             Region::Constant(constant) => {
-                self.actions +=
-                    u32::from(!matches!(constant.interval().kind(), IntervalKind::Pointed | IntervalKind::Fixed));
                 let interval = constant.interval();
+                self.actions += u32::from(!matches!(interval.kind(), IntervalKind::Pointed | IntervalKind::Fixed));
                 self.has_hole |= interval.kind() != IntervalKind::Fixed && !interval.contains_zero();
             }
             Region::Variable(_) => {}

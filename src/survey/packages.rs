@@ -95,12 +95,10 @@ fn package_names<'a>(directories: impl Iterator<Item = &'a PathBuf>) -> Vec<Stri
         let name = name.or_else(|| resolved.ok()?.file_name().map(ToOwned::to_owned));
         name.map_or_else(|| directory.display().to_string(), |name| name.to_string_lossy().into_owned())
     };
-    let named_directories: Vec<(&PathBuf, String)> =
-        directories.map(|directory| (directory, base_name(directory))).collect();
-    let is_alone = |name: &String| named_directories.iter().filter(|(_, other_name)| other_name == name).count() == 1;
-    let name = |(directory, name): &(&PathBuf, String)| match is_alone(name) {
-        true => name.clone(),
-        false => directory.display().to_string(),
+    let named: Vec<(&PathBuf, String)> = directories.map(|directory| (directory, base_name(directory))).collect();
+    let is_unique = |name: &String| named.iter().filter(|(_, other_name)| other_name == name).count() == 1;
+    let name = |(directory, name): &(&PathBuf, String)| {
+        if is_unique(name) { name.clone() } else { directory.display().to_string() }
     };
-    named_directories.iter().map(name).collect()
+    named.iter().map(name).collect()
 }

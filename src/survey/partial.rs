@@ -183,15 +183,11 @@ impl PartialMerge {
     ///
     /// If the header differs from an earlier header.
     pub fn add_header(&mut self, header: &PartialHeader) -> Result<(), PartialError> {
-        match &self.header {
-            Some(first_header) if first_header != header => {
-                Err(PartialError::HeaderMismatch(Box::new(header.clone()), Box::new(first_header.clone())))
-            }
-            _ => {
-                self.header = Some(header.clone());
-                Ok(())
-            }
+        let first = self.header.get_or_insert_with(|| header.clone());
+        if first != header {
+            return Err(PartialError::HeaderMismatch(Box::new(header.clone()), Box::new(first.clone())));
         }
+        Ok(())
     }
 
     /// Adds the record of one source file, and returns whether that file had not been added before.
@@ -200,15 +196,12 @@ impl PartialMerge {
     ///
     /// If the file was already added with different contents.
     pub fn add(&mut self, record: &FileCounts) -> Result<bool, PartialError> {
-        match self.digests.get(&record.file) {
-            Some(known_digest) if *known_digest != record.digest => {
+        if let Some(&digest) = self.digests.get(&record.file) {
+            if digest != record.digest {
                 return Err(PartialError::ContentsMismatch(record.file.clone()));
             }
-            Some(_) => {
-                self.duplicate_count += 1;
-                return Ok(false);
-            }
-            None => {}
+            self.duplicate_count += 1;
+            return Ok(false);
         }
         self.digests.insert(record.file.clone(), record.digest);
         self.study.add(&record.file.package, &record.counts);

@@ -31,9 +31,10 @@ impl PartialFile {
         if file.try_lock().is_err() {
             bail!("another run is writing to '{}'", path.display());
         }
-        let mut before = PartialMerge::default();
-        before.add_header(header)?;
-        let complete_length = read(BufReader::new(&file), &mut before, |_, _| Ok(())).with_context(error_context)?;
+        let mut existing_records = PartialMerge::default();
+        existing_records.add_header(header)?;
+        let complete_length =
+            read(BufReader::new(&file), &mut existing_records, |_, _| Ok(())).with_context(error_context)?;
         if file.metadata()?.len() > complete_length {
             file.set_len(complete_length).with_context(error_context)?;
         }
@@ -41,7 +42,7 @@ impl PartialFile {
         if complete_length == 0 {
             file.write_all(json_line(header).as_bytes()).with_context(error_context)?;
         }
-        Ok(PartialFile { path: path.to_path_buf(), file, existing_records: before })
+        Ok(PartialFile { path: path.to_path_buf(), file, existing_records })
     }
 
     /// Returns whether a source file with this digest already has a record. Fails if the file was recorded with a
@@ -106,10 +107,8 @@ pub fn merge(paths: &[PathBuf], output_path: Option<&Path>) -> anyhow::Result<(P
         match read(BufReader::new(file), &mut merged, add).with_context(error_context)? {
             0 => notes.push(format!("'{}' contains no results yet", path.display())),
             complete_length if complete_length < size => {
-                notes.push(format!(
-                    "the last line of '{}' is truncated, so the result for one file is missing",
-                    path.display()
-                ));
+                let path = path.display();
+                notes.push(format!("the last line of '{path}' is truncated, so the result for one file is missing"));
             }
             _ => {}
         }

@@ -21,19 +21,15 @@ pub(super) fn contiguity(points: &BTreeSet<OffsetVector>) -> Contiguity {
     if let Some(first) = points.first() {
         with_origin.insert(vec![Some(0); first.len()]);
     }
-    match is_connected(points) || is_connected(&with_origin) {
-        true => Contiguity::Contiguous,
-        false => Contiguity::Disjoint,
-    }
+    if is_connected(points) || is_connected(&with_origin) { Contiguity::Contiguous } else { Contiguity::Disjoint }
 }
 
 fn is_connected(points: &BTreeSet<OffsetVector>) -> bool {
     let mut pending: BTreeSet<&OffsetVector> = points.iter().collect();
     let mut frontier: VecDeque<&OffsetVector> = pending.pop_first().into_iter().collect();
     while let Some(point) = frontier.pop_front() {
-        let (neighbours, remaining_points) =
-            pending.into_iter().partition(|candidate| are_neighbours(point, candidate));
-        pending = remaining_points;
+        let (neighbours, remaining) = pending.into_iter().partition(|candidate| are_neighbours(point, candidate));
+        pending = remaining;
         frontier.extend::<BTreeSet<&OffsetVector>>(neighbours);
     }
     pending.is_empty()

@@ -78,11 +78,10 @@ impl FirstOccurrences {
         let package = self.packages.entry(file.package.clone()).or_default();
         for assignment in &survey.assignments {
             for array in &assignment.arrays {
-                let single_array_assignment =
+                let array_count = assignment.arrays.len() as u32;
+                let assignment =
                     Assignment { arrays: vec![array.clone()], unit: assignment.unit.clone(), ..*assignment };
-                let arrays = assignment.arrays.len() as u32;
-                let occurrence =
-                    Occurrence { file: file.clone(), assignment: single_array_assignment, array_count: arrays };
+                let occurrence = Occurrence { file: file.clone(), assignment, array_count };
                 for class in occurrence.classes() {
                     let samples = package.entry(class).or_default();
                     let position = samples.partition_point(|sample| sample.sort_key() <= occurrence.sort_key());

@@ -4,6 +4,7 @@
 //! Integers are unbounded. Reals are folded in their own kind, as a compiler does. No simplification is applied that is
 //! invalid for NaN.
 
+use std::cmp::Ordering;
 use std::sync::Arc;
 
 use camfort_syntax::intrinsics::{IntegerOperation, compare_strings};
@@ -19,7 +20,6 @@ pub fn integer(value: i64) -> Formula {
     Formula::new(Kind::Integer(value))
 }
 
-/// Builds a real constant of the given kind.
 pub fn real(value: f64, kind: u8) -> Formula {
     Formula::new(Kind::Real(Real::new(value, kind)))
 }
@@ -45,10 +45,8 @@ pub fn component(object: Formula, member: Arc<ComponentReference>) -> Formula {
 /// Builds the array element or section `array(subscripts)`.
 pub fn element(array: Formula, subscripts: Vec<FormulaSubscript>) -> Formula {
     if let (Kind::Array(parts), [FormulaSubscript::Index(index)]) = (array.kind(), subscripts.as_slice())
-        && let Some(part) = index
-            .as_integer()
-            .and_then(|index| usize::try_from(index).ok()?.checked_sub(1))
-            .and_then(|index| parts.get(index))
+        && let Some(position) = index.as_integer().and_then(|index| usize::try_from(index).ok()?.checked_sub(1))
+        && let Some(part) = parts.get(position)
     {
         return part.clone();
     }
@@ -63,9 +61,7 @@ pub fn element(array: Formula, subscripts: Vec<FormulaSubscript>) -> Formula {
 /// Builds `-operand`.
 pub fn negative(operand: Formula) -> Formula {
     match operand.kind() {
-        Kind::Integer(value) => {
-            value.checked_neg().map_or_else(|| Formula::new(Kind::Negative(operand.clone())), integer)
-        }
+        Kind::Integer(value) if let Some(negated) = value.checked_neg() => integer(negated),
         Kind::Real(number) => real(-number.value(), number.kind),
         Kind::Negative(inner) => inner.clone(),
         _ => Formula::new(Kind::Negative(operand)),
@@ -75,9 +71,7 @@ pub fn negative(operand: Formula) -> Formula {
 /// Builds an arithmetic operation or a concatenation.
 pub fn arithmetic(operator: FormulaOperator, left: Formula, right: Formula) -> Formula {
     let folded = match (left.kind(), right.kind()) {
-        (Kind::Integer(left_value), Kind::Integer(right_value)) => {
-            fold_integers(operator, *left_value, *right_value).map(integer)
-        }
+        (Kind::Integer(left), Kind::Integer(right)) => fold_integers(operator, *left, *right).map(integer),
         (Kind::Real(_) | Kind::Integer(_), Kind::Real(_) | Kind::Integer(_)) => fold_reals(operator, &left, &right),
         (Kind::Text(_), Kind::Text(_)) => None,
         _ => simplify_identity(operator, &left, &right),
@@ -85,11 +79,10 @@ pub fn arithmetic(operator: FormulaOperator, left: Formula, right: Formula) -> F
     if let Some(folded) = folded {
         return folded;
     }
-    let is_integer = |operand: &Formula| matches!(operand.type_(), Type::Integer(_)) && operand.rank() == 0;
     let formula = Formula::new(Kind::Arithmetic(operator, left, right));
     if let Kind::Arithmetic(FormulaOperator::Add | FormulaOperator::Subtract, left, right) = formula.kind()
-        && is_integer(left)
-        && is_integer(right)
+        && left.is_integer_scalar()
+        && right.is_integer_scalar()
         && let Some(sum) = Linear::new(&formula)
         && (sum.terms.len() < 2 || sum.terms.len() < count_terms(&formula))
     {
@@ -227,24 +220,22 @@ pub fn compare(relation: RelationalOperator, left: Formula, right: Formula) -> F
 }
 
 /// Builds a comparison whose operator may be negated.
-pub fn signed_comparison(signed_relation: SignedRelation, left: Formula, right: Formula) -> Formula {
+pub fn signed_comparison(relation: SignedRelation, left: Formula, right: Formula) -> Formula {
     if let Some(order) = constant_ordering(&left, &right) {
-        return logical(signed_relation.holds(Some(order)));
+        return logical(relation.holds(Some(order)));
     }
-    if let Some(lifted) = lift_choice(signed_relation, &left, &right) {
+    if let Some(lifted) = lift_choice(relation, &left, &right) {
         return lifted;
     }
     match (left.type_(), right.type_()) {
         (Type::Integer(_), Type::Integer(_)) if left.rank() == 0 && right.rank() == 0 => {
-            compare_integers(signed_relation.without_nan(), left, right)
+            compare_integers(relation.without_nan(), left, right)
         }
-        (Type::Integer(_) | Type::Real(_), Type::Integer(_) | Type::Real(_)) => {
-            compare_reals(signed_relation, left, right)
-        }
+        (Type::Integer(_) | Type::Real(_), Type::Integer(_) | Type::Real(_)) => compare_reals(relation, left, right),
         _ => {
-            let relation = signed_relation.without_nan();
+            let relation = relation.without_nan();
             if left == right {
-                return logical(relation.holds(Some(std::cmp::Ordering::Equal)));
+                return logical(relation.holds(Some(Ordering::Equal)));
             }
             let (relation, left, right) =
                 if is_constant(&left) { (relation.reversed(), right, left) } else { (relation, left, right) };
@@ -259,42 +250,29 @@ pub fn is_constant(formula: &Formula) -> bool {
 }
 
 /// Returns the ordering of two formulas, if both are constants.
-pub fn constant_ordering(left: &Formula, right: &Formula) -> Option<std::cmp::Ordering> {
+pub fn constant_ordering(left: &Formula, right: &Formula) -> Option<Ordering> {
     match (left.kind(), right.kind()) {
-        (Kind::Integer(left_value), Kind::Integer(right_value)) => Some(left_value.cmp(right_value)),
-        (Kind::Text(left_text), Kind::Text(right_text)) => {
-            Some(compare_strings(left_text.as_bytes(), right_text.as_bytes()))
-        }
+        (Kind::Integer(left), Kind::Integer(right)) => Some(left.cmp(right)),
+        (Kind::Text(left), Kind::Text(right)) => Some(compare_strings(left.as_bytes(), right.as_bytes())),
         // The integer is converted to the kind of the real (Fortran 2023, 10.1.5.5.1).
-        (Kind::Real(left_value), Kind::Integer(right_value)) => left_value
-            .value()
-            .partial_cmp(&if left_value.kind == 4 { f64::from(*right_value as f32) } else { *right_value as f64 }),
-        (Kind::Integer(_), Kind::Real(_)) => constant_ordering(right, left).map(std::cmp::Ordering::reverse),
+        (Kind::Real(left), Kind::Integer(right)) => {
+            left.value().partial_cmp(&if left.kind == 4 { f64::from(*right as f32) } else { *right as f64 })
+        }
+        (Kind::Integer(_), Kind::Real(_)) => constant_ordering(right, left).map(Ordering::reverse),
         _ => numeric_value(left)?.partial_cmp(&numeric_value(right)?),
     }
 }
 
 /// Moves a comparison inside a MERGE: `merge(a, b, mask) < c` becomes a choice between `a < c` and `b < c`.
 fn lift_choice(relation: SignedRelation, left: &Formula, right: &Formula) -> Option<Formula> {
-    let parts = |side: &Formula| match side.kind() {
-        Kind::Call(name, arguments) if &**name == "merge" && side.rank() == 0 && side.size() < 40 => {
-            <[Formula; 3]>::try_from(arguments.clone()).ok()
-        }
-        _ => None,
-    };
+    let parts = |side: &Formula| side.as_merge().filter(|_| side.rank() == 0 && side.size() < 40).cloned();
     if let Some([when_true, when_false, mask]) = parts(left) {
-        return Some(logical_choice(
-            &mask,
-            &signed_comparison(relation, when_true, right.clone()),
-            &signed_comparison(relation, when_false, right.clone()),
-        ));
+        let compare = |left| signed_comparison(relation, left, right.clone());
+        return Some(logical_choice(&mask, &compare(when_true), &compare(when_false)));
     }
     let [when_true, when_false, mask] = parts(right)?;
-    Some(logical_choice(
-        &mask,
-        &signed_comparison(relation, left.clone(), when_true),
-        &signed_comparison(relation, left.clone(), when_false),
-    ))
+    let compare = |right| signed_comparison(relation, left.clone(), right);
+    Some(logical_choice(&mask, &compare(when_true), &compare(when_false)))
 }
 
 /// Builds a comparison of integers. If one variable remains after simplification, it is compared with a number.
@@ -306,10 +284,7 @@ fn compare_integers(relation: RelationalOperator, left: Formula, right: Formula)
         [] => logical(relation.holds(Some(difference.constant.cmp(&0)))),
         [(atom, factor)] => solve_for_atom(relation, atom, *factor, difference.constant)
             .unwrap_or_else(|| plain_comparison(left, right)),
-        [(minuend, 1), (subtrahend, -1)] if difference.constant == 0 => {
-            plain_comparison(minuend.clone(), subtrahend.clone())
-        }
-        [(subtrahend, -1), (minuend, 1)] if difference.constant == 0 => {
+        [(minuend, 1), (subtrahend, -1)] | [(subtrahend, -1), (minuend, 1)] if difference.constant == 0 => {
             plain_comparison(minuend.clone(), subtrahend.clone())
         }
         _ if is_constant(&left) => Formula::new(Kind::Compare(SignedRelation::plain(relation.reversed()), right, left)),
@@ -322,19 +297,16 @@ fn solve_for_atom(relation: RelationalOperator, atom: &Formula, factor: i64, con
     let relation = if factor < 0 { relation.reversed() } else { relation };
     let bound = constant.checked_neg()?;
     let (bound, factor) = if factor < 0 { (bound.checked_neg()?, factor.checked_neg()?) } else { (bound, factor) };
-    let compare_with = |relation: RelationalOperator, bound: i64| {
-        decide_by_range(relation, atom, bound).unwrap_or_else(|| {
-            Formula::new(Kind::Compare(SignedRelation::plain(relation), atom.clone(), integer(bound)))
-        })
+    let compare_with = |bound: i64| {
+        let comparison = || Formula::new(Kind::Compare(SignedRelation::plain(relation), atom.clone(), integer(bound)));
+        decide_by_range(relation, atom, bound).unwrap_or_else(comparison)
     };
     let (floor, is_divisible) = (bound.div_euclid(factor), bound % factor == 0);
     Some(match relation {
         RelationalOperator::Equal if !is_divisible => logical(false),
         RelationalOperator::NotEqual if !is_divisible => logical(true),
-        RelationalOperator::Less | RelationalOperator::GreaterEqual if !is_divisible => {
-            compare_with(relation, floor + 1)
-        }
-        _ => compare_with(relation, floor),
+        RelationalOperator::Less | RelationalOperator::GreaterEqual if !is_divisible => compare_with(floor + 1),
+        _ => compare_with(floor),
     })
 }
 
@@ -363,44 +335,30 @@ fn decide_by_range(relation: RelationalOperator, atom: &Formula, bound: i64) -> 
 /// Builds a comparison of reals. A constant term moves to the other side only if that side is 0, as in `x - c > 0`.
 /// This is safe despite rounding, because a difference is 0 only for equal numbers. A unary minus also moves to the
 /// other side.
-fn compare_reals(signed_relation: SignedRelation, left: Formula, right: Formula) -> Formula {
-    let reversed = |signed_relation: SignedRelation| SignedRelation {
-        relation: signed_relation.relation.reversed(),
-        ..signed_relation
-    };
+fn compare_reals(relation: SignedRelation, left: Formula, right: Formula) -> Formula {
     if is_constant(&left) && !is_constant(&right) {
-        return compare_reals(reversed(signed_relation), right, left);
+        return compare_reals(relation.reversed(), right, left);
     }
     if left == right && matches!(left.type_(), Type::Integer(_)) {
-        return logical(signed_relation.holds(Some(std::cmp::Ordering::Equal)));
+        return logical(relation.holds(Some(Ordering::Equal)));
     }
     if let (Kind::Negative(operand), Some(_)) = (left.kind(), numeric_value(&right)) {
-        return compare_reals(reversed(signed_relation), operand.clone(), negative(right));
+        return compare_reals(relation.reversed(), operand.clone(), negative(right));
     }
     if numeric_value(&right) == Some(0.0)
         && let Kind::Arithmetic(operator @ (FormulaOperator::Add | FormulaOperator::Subtract), first, second) =
             left.kind()
     {
-        match (operator, numeric_value(first), numeric_value(second)) {
-            (FormulaOperator::Add, _, Some(_)) => {
-                return compare_reals(signed_relation, first.clone(), negative(second.clone()));
-            }
-            (FormulaOperator::Add, Some(_), _) => {
-                return compare_reals(signed_relation, second.clone(), negative(first.clone()));
-            }
-            (FormulaOperator::Subtract, _, Some(_)) => {
-                return compare_reals(signed_relation, first.clone(), second.clone());
-            }
-            (FormulaOperator::Subtract, Some(_), _) => {
-                return compare_reals(reversed(signed_relation), second.clone(), first.clone());
-            }
-            _ => {}
+        let (is_sum, first, second) = (*operator == FormulaOperator::Add, first.clone(), second.clone());
+        if numeric_value(&second).is_some() {
+            return compare_reals(relation, first, if is_sum { negative(second) } else { second });
+        }
+        if numeric_value(&first).is_some() {
+            let (relation, bound) = if is_sum { (relation, negative(first)) } else { (relation.reversed(), first) };
+            return compare_reals(relation, second, bound);
         }
     }
-    let signed_relation = if signed_relation.relation.is_ordering() {
-        signed_relation
-    } else {
-        SignedRelation::plain(signed_relation.without_nan())
-    };
-    Formula::new(Kind::Compare(signed_relation, left, right))
+    let relation =
+        if relation.relation.is_ordering() { relation } else { SignedRelation::plain(relation.without_nan()) };
+    Formula::new(Kind::Compare(relation, left, right))
 }

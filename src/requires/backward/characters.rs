@@ -43,7 +43,7 @@ fn sole_tested_character(condition: &Formula) -> Option<Formula> {
     let mut is_only = true;
     condition.any_node(&mut |node| {
         if let Some(operand) = character_of_code(node) {
-            is_only &= character.as_ref().is_none_or(|previous_character| previous_character == operand);
+            is_only &= character.as_ref().is_none_or(|previous| previous == operand);
             character = Some(operand.clone());
         }
         false
@@ -60,26 +60,20 @@ fn sole_tested_character(condition: &Formula) -> Option<Formula> {
 
 /// Rewrites a condition on one character as the list of characters for which it holds, or for which it fails.
 fn as_character_list(condition: &Formula, character: &Formula) -> Option<Formula> {
-    let mut satisfying_codes = Vec::new();
-    let mut failing = Vec::new();
+    let (mut passing, mut failing) = (Vec::new(), Vec::new());
     for code in 0..=255_u8 {
-        if evaluate_for_code(condition, character, code)? != 0 {
-            satisfying_codes.push(code)
-        } else {
-            failing.push(code)
-        }
+        let codes = if evaluate_for_code(condition, character, code)? != 0 { &mut passing } else { &mut failing };
+        codes.push(code);
     }
     let list = |codes: &[u8], relation: RelationalOperator| -> Option<Vec<Formula>> {
-        let is_written = |code: &u8| code.is_ascii_graphic() || *code == b' ';
-        if codes.len() > MAX_LISTED_CHARACTERS || !codes.iter().all(is_written) {
+        let is_printable = |code: &u8| code.is_ascii_graphic() || *code == b' ';
+        if codes.len() > MAX_LISTED_CHARACTERS || !codes.iter().all(is_printable) {
             return None;
         }
         let text = |code: &u8| build::text(&char::from(*code).to_string());
         Some(codes.iter().map(|code| build::compare(relation, character.clone(), text(code))).collect())
     };
-    list(&satisfying_codes, RelationalOperator::Equal)
-        .map(any)
-        .or_else(|| list(&failing, RelationalOperator::NotEqual).map(all))
+    list(&passing, RelationalOperator::Equal).map(any).or_else(|| list(&failing, RelationalOperator::NotEqual).map(all))
 }
 
 /// Evaluates an integer or logical expression (1 for true) when `character` has the given code. It runs 256 times per
@@ -106,13 +100,13 @@ fn evaluate_for_code(formula: &Formula, character: &Formula, code: u8) -> Option
         }
         _ if character_of_code(formula) == Some(character) => Some(code.into()),
         _ => {
-            let folded_formula = substitute(formula, &mut |node| {
+            let folded = substitute(formula, &mut |node| {
                 if character_of_code(node) == Some(character) {
                     return Some(build::integer(code.into()));
                 }
                 (node == character).then(|| build::text(&char::from(code.min(0x80)).to_string()))
             });
-            matches!(folded_formula.kind(), Kind::Integer(_) | Kind::Logical(_)).then(|| evaluate(&folded_formula))?
+            matches!(folded.kind(), Kind::Integer(_) | Kind::Logical(_)).then(|| evaluate(&folded))?
         }
     }
 }

@@ -1,5 +1,6 @@
 //! Constructors of the logical connectives: not, and, or, for all.
 
+use std::cmp::Ordering;
 use std::sync::Arc;
 
 use camfort_source::limits;
@@ -7,7 +8,8 @@ use camfort_source::limits;
 use super::build::{arithmetic, call, compare, constant_ordering, integer, logical};
 use super::formula::{Formula, FormulaOperator, Kind, QuantifiedRange, Type};
 use super::linear::Linear;
-use super::relation::{RelationalOperator, SignedRelation};
+use super::relation::RelationalOperator::{self, Equal, Greater, GreaterEqual, Less, LessEqual, NotEqual};
+use super::relation::SignedRelation;
 use super::substitute::replace;
 
 /// The limit on the product of two conditions' sizes in a test for implication. Larger pairs are only tested for being
@@ -131,11 +133,8 @@ fn is_narrower(
     (premise, premise_sign): SignedCondition<'_>,
     (conclusion, conclusion_sign): SignedCondition<'_>,
 ) -> bool {
-    let (Kind::Compare(premise_relation, left, bound), Kind::Compare(conclusion_relation, right, limit)) =
-        (premise.kind(), conclusion.kind())
-    else {
-        return false;
-    };
+    let Kind::Compare(premise_relation, left, bound) = premise.kind() else { return false };
+    let Kind::Compare(conclusion_relation, right, limit) = conclusion.kind() else { return false };
     if left != right {
         return false;
     }
@@ -143,14 +142,10 @@ fn is_narrower(
     let conclusion_relation =
         if conclusion_sign { *conclusion_relation } else { complement(*conclusion_relation, right, limit) };
     if let (Some(bound), Some(limit), Type::Integer(_)) = (bound.as_integer(), limit.as_integer(), left.type_()) {
-        let (premise_operator, bound) = inclusive_bound(premise_relation.without_nan(), bound);
-        let (conclusion_operator, limit) = inclusive_bound(conclusion_relation.without_nan(), limit);
-        return comparison_implies(
-            SignedRelation::plain(premise_operator),
-            SignedRelation::plain(conclusion_operator),
-            bound.cmp(&limit),
-            true,
-        );
+        let (premise, bound) = inclusive_bound(premise_relation.without_nan(), bound);
+        let (conclusion, limit) = inclusive_bound(conclusion_relation.without_nan(), limit);
+        let (premise, conclusion) = (SignedRelation::plain(premise), SignedRelation::plain(conclusion));
+        return comparison_implies(premise, conclusion, bound.cmp(&limit), true);
     }
     let is_total = matches!(left.type_(), Type::Integer(_) | Type::Character(_));
     constant_ordering(bound, limit)
@@ -160,80 +155,47 @@ fn is_narrower(
 /// Makes the bound of an integer comparison inclusive: `i < 5` becomes `i <= 4`.
 fn inclusive_bound(relation: RelationalOperator, bound: i64) -> (RelationalOperator, i64) {
     match relation {
-        RelationalOperator::Less => (RelationalOperator::LessEqual, bound.saturating_sub(1)),
-        RelationalOperator::Greater => (RelationalOperator::GreaterEqual, bound.saturating_add(1)),
-        RelationalOperator::Equal
-        | RelationalOperator::NotEqual
-        | RelationalOperator::LessEqual
-        | RelationalOperator::GreaterEqual => (relation, bound),
+        Less => (LessEqual, bound.saturating_sub(1)),
+        Greater => (GreaterEqual, bound.saturating_add(1)),
+        Equal | NotEqual | LessEqual | GreaterEqual => (relation, bound),
     }
 }
 
 /// Merges two comparisons of the same value with the same number: `x >= c` and `x /= c` gives `x > c`, and `x < c` or
 /// `x == c` gives `x <= c`.
-fn merge_comparisons(is_conjunction: bool, first_comparison: &Formula, second_comparison: &Formula) -> Option<Formula> {
-    let (Kind::Compare(first, left, bound), Kind::Compare(second, right, limit)) =
-        (first_comparison.kind(), second_comparison.kind())
-    else {
-        return None;
-    };
+fn merge_comparisons(is_conjunction: bool, first: &Formula, second: &Formula) -> Option<Formula> {
+    let Kind::Compare(first, left, bound) = first.kind() else { return None };
+    let Kind::Compare(second, right, limit) = second.kind() else { return None };
     if left != right || bound != limit || first.is_negated || second.is_negated {
         return None;
     }
     let relation = match (is_conjunction, first.relation, second.relation) {
-        (true, RelationalOperator::GreaterEqual, RelationalOperator::NotEqual)
-        | (true, RelationalOperator::NotEqual, RelationalOperator::GreaterEqual) => RelationalOperator::Greater,
-        (true, RelationalOperator::LessEqual, RelationalOperator::NotEqual)
-        | (true, RelationalOperator::NotEqual, RelationalOperator::LessEqual) => RelationalOperator::Less,
-        (false, RelationalOperator::Greater, RelationalOperator::Equal)
-        | (false, RelationalOperator::Equal, RelationalOperator::Greater) => RelationalOperator::GreaterEqual,
-        (false, RelationalOperator::Less, RelationalOperator::Equal)
-        | (false, RelationalOperator::Equal, RelationalOperator::Less) => RelationalOperator::LessEqual,
+        (true, GreaterEqual, NotEqual) | (true, NotEqual, GreaterEqual) => Greater,
+        (true, LessEqual, NotEqual) | (true, NotEqual, LessEqual) => Less,
+        (false, Greater, Equal) | (false, Equal, Greater) => GreaterEqual,
+        (false, Less, Equal) | (false, Equal, Less) => LessEqual,
         _ => return None,
     };
     Some(Formula::new(Kind::Compare(SignedRelation::plain(relation), left.clone(), bound.clone())))
 }
 
 /// Returns whether a comparison of some value `x` with a constant `a` implies a comparison of `x` with a constant `b`.
-/// `premise` and `conclusion` are the two operators, and `order` is the ordering of `a` and `b`. `is_total` means that NaN
-/// cannot occur.
-fn comparison_implies(
-    premise: SignedRelation,
-    conclusion: SignedRelation,
-    order: std::cmp::Ordering,
-    is_total: bool,
-) -> bool {
-    use std::cmp::Ordering::{Equal, Greater, Less};
+/// `premise` and `conclusion` are the two operators, and `order` is the ordering of `a` and `b`. `is_total` means that
+/// NaN cannot occur.
+fn comparison_implies(premise: SignedRelation, conclusion: SignedRelation, order: Ordering, is_total: bool) -> bool {
     // For NaN, the first comparison must not hold unless the second does.
-    let holds_for_nan = |relation: SignedRelation| relation.holds(None);
-    if !is_total && holds_for_nan(premise) && !holds_for_nan(conclusion) {
+    if !is_total && premise.holds(None) && !conclusion.holds(None) {
         return false;
     }
     match (premise.without_nan(), conclusion.without_nan()) {
-        (RelationalOperator::Equal, conclusion_operator) => conclusion_operator.holds(Some(order)),
-        (premise_operator, RelationalOperator::Equal) => {
-            premise_operator == RelationalOperator::Equal && order == Equal
-        }
-        (RelationalOperator::NotEqual, RelationalOperator::NotEqual) => order == Equal,
-        (RelationalOperator::NotEqual, _) => false,
-        (RelationalOperator::Less, RelationalOperator::NotEqual) => order != Greater,
-        (RelationalOperator::LessEqual, RelationalOperator::NotEqual) => order == Less,
-        (RelationalOperator::Greater, RelationalOperator::NotEqual) => order != Less,
-        (RelationalOperator::GreaterEqual, RelationalOperator::NotEqual) => order == Greater,
-        (RelationalOperator::Less, RelationalOperator::Less | RelationalOperator::LessEqual)
-        | (RelationalOperator::LessEqual, RelationalOperator::LessEqual) => order != Greater,
-        (RelationalOperator::LessEqual, RelationalOperator::Less) => order == Less,
-        (RelationalOperator::Greater, RelationalOperator::Greater | RelationalOperator::GreaterEqual)
-        | (RelationalOperator::GreaterEqual, RelationalOperator::GreaterEqual) => order != Less,
-        (RelationalOperator::GreaterEqual, RelationalOperator::Greater) => order == Greater,
-        (
-            RelationalOperator::Less | RelationalOperator::LessEqual,
-            RelationalOperator::Greater | RelationalOperator::GreaterEqual,
-        )
-        | (
-            RelationalOperator::Greater | RelationalOperator::GreaterEqual,
-            RelationalOperator::Less | RelationalOperator::LessEqual,
-        ) => false,
+        (Equal, operator) => operator.holds(Some(order)),
+        (NotEqual, NotEqual) => order.is_eq(),
+        (Less, NotEqual | Less | LessEqual) | (LessEqual, LessEqual) => order.is_le(),
+        (LessEqual, NotEqual | Less) => order.is_lt(),
+        (Greater, NotEqual | Greater | GreaterEqual) | (GreaterEqual, GreaterEqual) => order.is_ge(),
+        (GreaterEqual, NotEqual | Greater) => order.is_gt(),
+        (NotEqual, _) | (_, Equal) => false,
+        (Less | LessEqual, Greater | GreaterEqual) | (Greater | GreaterEqual, Less | LessEqual) => false,
     }
 }
 
@@ -257,13 +219,11 @@ fn build_junction(is_conjunction: bool, parts: impl IntoIterator<Item = Formula>
         }
     }
     if flat.len() > 1 && !limits::exceeds!(flat.len(), MAX_COMPARED) {
-        flat = match without_redundant_operands(is_conjunction, flat) {
-            Some(flat) => flat,
-            None => return logical(!is_conjunction),
-        };
+        let Some(essential) = without_redundant_operands(is_conjunction, flat) else { return logical(!is_conjunction) };
+        flat = essential;
     } else if flat.len() > 1 {
-        let mut seen_parts = rustc_hash::FxHashSet::default();
-        flat.retain(|part| seen_parts.insert(part.clone()));
+        let mut seen = rustc_hash::FxHashSet::default();
+        flat.retain(|part| seen.insert(part.clone()));
     }
     match flat.len() {
         0 => logical(is_conjunction),
@@ -272,19 +232,15 @@ fn build_junction(is_conjunction: bool, parts: impl IntoIterator<Item = Formula>
     }
 }
 
-/// Drops the redundant operands of a conjunction (`is_conjunction`) or disjunction. Returns `None` if two operands determine
-/// the result, as in `a and not a`.
+/// Drops the redundant operands of a conjunction or disjunction. Returns `None` if two operands determine the result,
+/// as in `a and not a`.
 fn without_redundant_operands(is_conjunction: bool, parts: Vec<Formula>) -> Option<Vec<Formula>> {
     if Formula::are_unrelated(&parts) {
         return Some(parts);
     }
     let decide = |first: &Formula, second: &Formula| {
-        first.may_be_related(second)
-            && if is_conjunction {
-                entails((first, true), (second, false))
-            } else {
-                entails((second, false), (first, true))
-            }
+        let (premise, conclusion) = if is_conjunction { (first, second) } else { (second, first) };
+        first.may_be_related(second) && entails((premise, is_conjunction), (conclusion, !is_conjunction))
     };
     // `a` and (`not a` or `b`) is `a` and `b`; dually.
     let mut shortened: Option<Vec<Formula>> = None;
@@ -294,58 +250,48 @@ fn without_redundant_operands(is_conjunction: bool, parts: Vec<Formula>) -> Opti
             parts[..position].iter().chain(&parts[position + 1..]).any(|sibling| decide(operand, sibling))
         };
         if inner.iter().any(is_decided) {
-            let remaining_operands: Vec<Formula> =
-                inner.iter().filter(|operand| !is_decided(operand)).cloned().collect();
-            shortened.get_or_insert_with(|| parts.clone())[position] =
-                build_junction(!is_conjunction, remaining_operands);
+            let remaining: Vec<Formula> = inner.iter().filter(|operand| !is_decided(operand)).cloned().collect();
+            shortened.get_or_insert_with(|| parts.clone())[position] = build_junction(!is_conjunction, remaining);
         }
     }
     if let Some(shortened) = shortened {
-        let simplified_formula = build_junction(is_conjunction, shortened);
-        return match simplified_formula.kind() {
+        let simplified = build_junction(is_conjunction, shortened);
+        return match simplified.kind() {
             Kind::Logical(value) if *value != is_conjunction => None,
             Kind::Logical(_) => Some(Vec::new()),
             Kind::All(parts) if is_conjunction => Some(parts.clone()),
             Kind::Any(parts) if !is_conjunction => Some(parts.clone()),
-            _ => Some(vec![simplified_formula]),
+            _ => Some(vec![simplified]),
         };
     }
     for (position, part) in parts.iter().enumerate() {
-        let pair = parts[..position].iter().enumerate().find_map(|(earlier_position, earlier_part)| {
-            Some((earlier_position, merge_comparisons(is_conjunction, earlier_part, part)?))
-        });
-        if let Some((earlier_position, fused_comparison)) = pair {
-            let mut left = parts.clone();
-            left.remove(position);
-            left[earlier_position] = fused_comparison;
-            return without_redundant_operands(is_conjunction, left);
+        for earlier in 0..position {
+            if let Some(merged) = merge_comparisons(is_conjunction, &parts[earlier], part) {
+                let mut parts = parts.clone();
+                parts.remove(position);
+                parts[earlier] = merged;
+                return without_redundant_operands(is_conjunction, parts);
+            }
         }
     }
-    let mut essential_parts: Vec<Formula> = Vec::with_capacity(parts.len());
+    let subsumes = |a: &Formula, b: &Formula| if is_conjunction { implies(a, b) } else { implies(b, a) };
+    let mut essential: Vec<Formula> = Vec::with_capacity(parts.len());
     for (position, part) in parts.iter().enumerate() {
         if parts[..position].iter().any(|earlier_part| decide(earlier_part, part)) {
             return None;
         }
-        let subsumes =
-            |candidate: &Formula| if is_conjunction { implies(candidate, part) } else { implies(part, candidate) };
-        let is_covered = parts.iter().enumerate().any(|(candidate_position, formula)| {
+        let is_covered = parts.iter().enumerate().any(|(other_position, other)| {
             // If two parts imply each other, the first one stays.
-            candidate_position != position
-                && formula.may_be_related(part)
-                && subsumes(formula)
-                && (candidate_position < position
-                    || formula != part && !is_mutually_subsuming(is_conjunction, formula, part))
+            other_position != position
+                && other.may_be_related(part)
+                && subsumes(other, part)
+                && (other_position < position || other != part && !subsumes(part, other))
         });
         if !is_covered {
-            essential_parts.push(part.clone());
+            essential.push(part.clone());
         }
     }
-    Some(essential_parts)
-}
-
-/// Returns whether two conditions subsume each other, given that the first subsumes the second.
-fn is_mutually_subsuming(is_conjunction: bool, formula: &Formula, part: &Formula) -> bool {
-    if is_conjunction { implies(part, formula) } else { implies(formula, part) }
+    Some(essential)
 }
 
 /// Builds the condition that `body` holds for every value of the loop counter `variable`. `range` holds the counter's
@@ -358,12 +304,9 @@ pub fn for_all(variable: &Formula, name: &str, range: [Formula; 3], body: &Formu
         return any([is_empty(), body.clone()]);
     }
     match body.kind() {
-        Kind::All(parts) => {
-            return all(parts.iter().map(|part| for_all(variable, name, range.clone(), part)));
-        }
+        Kind::All(parts) => return all(parts.iter().map(|part| for_all(variable, name, range.clone(), part))),
         Kind::Any(parts) if parts.iter().any(|part| !uses_counter(part)) => {
-            let (inner, outer): (Vec<Formula>, Vec<Formula>) =
-                parts.iter().cloned().partition(|part| uses_counter(part));
+            let (inner, outer): (Vec<_>, Vec<_>) = parts.iter().cloned().partition(|part| uses_counter(part));
             return any(outer.into_iter().chain([for_all(variable, name, range.clone(), &any(inner))]));
         }
         Kind::Compare(relation, left, right) => {
@@ -384,22 +327,12 @@ pub fn for_all(variable: &Formula, name: &str, range: [Formula; 3], body: &Formu
 
 /// Builds the condition that a DO loop with these bounds runs at least once.
 pub(super) fn loop_runs(first: &Formula, last: &Formula, step: &Formula) -> Formula {
+    let ends_are = |relation| compare(relation, first.clone(), last.clone());
+    let step_is = |relation| compare(relation, step.clone(), integer(0));
     match step.as_integer() {
-        Some(1..) => compare(RelationalOperator::LessEqual, first.clone(), last.clone()),
-        Some(_) => compare(RelationalOperator::GreaterEqual, first.clone(), last.clone()),
-        None => {
-            let zero = || integer(0);
-            all([
-                any([
-                    compare(RelationalOperator::Less, step.clone(), zero()),
-                    compare(RelationalOperator::LessEqual, first.clone(), last.clone()),
-                ]),
-                any([
-                    compare(RelationalOperator::Greater, step.clone(), zero()),
-                    compare(RelationalOperator::GreaterEqual, first.clone(), last.clone()),
-                ]),
-            ])
-        }
+        Some(1..) => ends_are(LessEqual),
+        Some(_) => ends_are(GreaterEqual),
+        None => all([any([step_is(Less), ends_are(LessEqual)]), any([step_is(Greater), ends_are(GreaterEqual)])]),
     }
 }
 
@@ -414,11 +347,8 @@ pub(super) fn last_value(first: &Formula, last: &Formula, step: &Formula) -> Opt
     let distance = arithmetic(FormulaOperator::Subtract, distance.0.clone(), distance.1.clone());
     let steps = arithmetic(FormulaOperator::Divide, distance, size.clone());
     let displacement = arithmetic(FormulaOperator::Multiply, size, steps);
-    Some(arithmetic(
-        if step > 0 { FormulaOperator::Add } else { FormulaOperator::Subtract },
-        first.clone(),
-        displacement,
-    ))
+    let operator = if step > 0 { FormulaOperator::Add } else { FormulaOperator::Subtract };
+    Some(arithmetic(operator, first.clone(), displacement))
 }
 
 /// Returns the value of a loop counter at which an integer inequality is hardest to satisfy. The inequality must be
@@ -438,9 +368,9 @@ fn worst_case_counter(
         return None;
     }
     let wants_small = match relation {
-        RelationalOperator::Less | RelationalOperator::LessEqual => true,
-        RelationalOperator::Greater | RelationalOperator::GreaterEqual => false,
-        RelationalOperator::Equal | RelationalOperator::NotEqual => return None,
+        Less | LessEqual => true,
+        Greater | GreaterEqual => false,
+        Equal | NotEqual => return None,
     };
     let is_last_worst = (factor > 0) == wants_small;
     let goes_up = step.as_integer()? > 0;

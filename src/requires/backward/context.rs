@@ -4,7 +4,7 @@
 use camfort_source::limits;
 
 use super::build::logical;
-use super::connect::{all, any, entails, implies, not};
+use super::connect::{all, any, entails, not};
 use super::formula::{Formula, Kind};
 
 /// The maximum size of a condition that is simplified using its context.
@@ -13,10 +13,9 @@ const MAX_SIZE: u32 = 500;
 /// Removes each unknown subcondition whose truth value follows from the rest of the condition.
 pub(super) fn without_implied_unknowns(condition: &Formula) -> Formula {
     if limits::exceeds!(condition.size(), MAX_SIZE) {
-        condition.clone()
-    } else {
-        simplify_under(condition, &Hypotheses::default())
+        return condition.clone();
     }
+    simplify_under(condition, &Hypotheses::default())
 }
 
 /// The facts that may be assumed while a subcondition is simplified. In `a or b`, `b` may assume that `a` is false.
@@ -27,12 +26,8 @@ impl Hypotheses {
     /// Returns a copy of these facts with `fact` added.
     fn with_fact(&self, fact: &Formula) -> Hypotheses {
         let mut hypotheses = self.clone();
-        for conjunct in fact.conjuncts() {
-            // Each occurrence of an unknown is the same value, but it decides nothing about known values.
-            if !conjunct.has_unknown() {
-                hypotheses.0.push(conjunct.clone());
-            }
-        }
+        // Each occurrence of an unknown is the same value, but it decides nothing about known values.
+        hypotheses.0.extend(fact.conjuncts().iter().filter(|conjunct| !conjunct.has_unknown()).cloned());
         hypotheses.prune_alternatives();
         hypotheses
     }
@@ -41,27 +36,21 @@ impl Hypotheses {
     fn prune_alternatives(&mut self) {
         for position in 0..self.0.len() {
             let Kind::Any(alternatives) = self.0[position].kind() else { continue };
-            let is_ruled_out = |alternative: &&Formula| {
-                self.0.iter().enumerate().any(|(fact_position, fact)| {
-                    fact_position != position && entails((fact, true), (alternative, false))
-                })
+            let is_possible = |alternative: &&Formula| {
+                let mut facts = self.0.iter().enumerate();
+                !facts.any(|(index, fact)| index != position && entails((fact, true), (alternative, false)))
             };
-            let (ruled_out, left): (Vec<&Formula>, Vec<&Formula>) = alternatives.iter().partition(is_ruled_out);
-            if !ruled_out.is_empty() && !left.is_empty() {
-                let left: Vec<Formula> = left.into_iter().cloned().collect();
-                self.0[position] = any(left);
+            let possible: Vec<Formula> = alternatives.iter().filter(is_possible).cloned().collect();
+            if !possible.is_empty() && possible.len() < alternatives.len() {
+                self.0[position] = any(possible);
             }
         }
     }
 
     /// Returns the truth value of a condition, if the facts determine it.
     fn decide(&self, condition: &Formula) -> Option<bool> {
-        self.0.iter().find_map(|fact| {
-            if implies(fact, condition) {
-                return Some(true);
-            }
-            entails((fact, true), (condition, false)).then_some(false)
-        })
+        let decide = |fact| [true, false].into_iter().find(|&truth| entails((fact, true), (condition, truth)));
+        self.0.iter().find_map(decide)
     }
 }
 
@@ -79,14 +68,14 @@ fn simplify_under(condition: &Formula, facts: &Hypotheses) -> Formula {
     }
 }
 
-/// Simplifies each part, assuming that `holds(other)` is true for every other part.
-fn simplify_each(parts: &[Formula], facts: &Hypotheses, assumption_from: impl Fn(&Formula) -> Formula) -> Vec<Formula> {
+/// Simplifies each part, assuming that `assumption(other)` is true for every other part.
+fn simplify_each(parts: &[Formula], facts: &Hypotheses, assumption: impl Fn(&Formula) -> Formula) -> Vec<Formula> {
     let mut new_parts = parts.to_vec();
     for position in 0..new_parts.len() {
         if new_parts[position].has_unknown() {
             let siblings = new_parts.iter().enumerate().filter(|(index, _)| *index != position);
-            let hypotheses = siblings
-                .fold(facts.clone(), |hypotheses, (_, sibling)| hypotheses.with_fact(&assumption_from(sibling)));
+            let hypotheses =
+                siblings.fold(facts.clone(), |hypotheses, (_, sibling)| hypotheses.with_fact(&assumption(sibling)));
             new_parts[position] = simplify_under(&new_parts[position], &hypotheses);
         }
     }

@@ -116,60 +116,53 @@ impl Encoding {
                 let false_case = [self.condition(left, false), self.condition(right, !polarity)];
                 Condition::any([Condition::all(true_case), Condition::all(false_case)])
             }
-            Kind::Compare(relation, left, right) if left.rank() == 0 && right.rank() == 0 => {
-                let comparison = self.comparison(*relation, left, right);
-                let condition = comparison.unwrap_or_else(|| self.atomic_condition(formula));
-                if polarity { condition } else { condition.not() }
-            }
-            _ => {
-                let condition = self.atomic_condition(formula);
+            kind => {
+                let comparison = match kind {
+                    Kind::Compare(relation, left, right) if left.rank() == 0 && right.rank() == 0 => {
+                        self.comparison(*relation, left, right)
+                    }
+                    _ => None,
+                };
+                let condition = comparison.unwrap_or_else(|| Condition::Logical(self.symbolic_variable(formula), true));
                 if polarity { condition } else { condition.not() }
             }
         }
     }
 
-    fn atomic_condition(&mut self, formula: &Formula) -> Condition {
-        Condition::Logical(self.symbolic_variable(formula), true)
-    }
-
-    fn comparison(&mut self, signed_relation: SignedRelation, left: &Formula, right: &Formula) -> Option<Condition> {
+    fn comparison(&mut self, signed: SignedRelation, left: &Formula, right: &Formula) -> Option<Condition> {
         if is_integer_comparison(left, right) {
             let (left, right) = (self.term(left)?, self.term(right)?);
-            return compare_terms(signed_relation.without_nan(), &left, &right);
+            return compare_terms(signed.without_nan(), &left, &right);
         }
         if let (Kind::Text(_), relation @ (RelationalOperator::Equal | RelationalOperator::NotEqual)) =
-            (right.kind(), signed_relation.without_nan())
+            (right.kind(), signed.without_nan())
         {
             let next = i64::try_from(self.string_indices.len()).ok()?;
             let code = *self.string_indices.entry(right.clone()).or_insert(next);
-            return self::compare_terms(relation, &variable_term(self.symbolic_variable(left)), &constant(code));
+            return compare_terms(relation, &variable_term(self.symbolic_variable(left)), &constant(code));
         }
         if let Some(value) = numeric_value(right) {
             let position = self.compared_constants.get(left)?.iter().position(|candidate| *candidate == value)?;
             let point = i64::try_from(2 * position + 1).ok()?;
             let variable = variable_term(self.symbolic_variable(left));
             let is_number = Condition::at_most(&constant(0), &variable)?;
-            let comparison = compare_terms(signed_relation.relation, &variable, &constant(point))?;
-            let condition = match signed_relation.relation {
+            let comparison = compare_terms(signed.relation, &variable, &constant(point))?;
+            let condition = match signed.relation {
                 RelationalOperator::NotEqual => comparison,
                 _ => Condition::all([is_number, comparison]),
             };
-            return Some(if signed_relation.is_negated { condition.not() } else { condition });
+            return Some(if signed.is_negated { condition.not() } else { condition });
         }
-        let is_real = |side: &Formula| matches!(side.type_(), Type::Real(_) | Type::Integer(_));
-        if !is_real(left) || !is_real(right) {
+        let is_numeric = |side: &Formula| matches!(side.type_(), Type::Real(_) | Type::Integer(_));
+        if !is_numeric(left) || !is_numeric(right) {
             return None;
         }
         // -1, 0 and 1 mean less, equal and greater. Any other value means unordered.
-        let (signed_relation, left, right) = if left > right {
-            (SignedRelation { relation: signed_relation.relation.reversed(), ..signed_relation }, right, left)
-        } else {
-            (signed_relation, left, right)
-        };
+        let (signed, left, right) = if left > right { (signed.reversed(), right, left) } else { (signed, left, right) };
         let pair = Formula::new(Kind::Array(vec![left.clone(), right.clone()]));
         let ordering = variable_term(self.symbolic_variable(&pair));
         let has_ordering = |value: i64| Condition::equal(&ordering, &constant(value));
-        let condition = match signed_relation.relation {
+        let condition = match signed.relation {
             RelationalOperator::Equal => has_ordering(0)?,
             RelationalOperator::NotEqual => has_ordering(0)?.not(),
             RelationalOperator::Less => has_ordering(-1)?,
@@ -177,7 +170,7 @@ impl Encoding {
             RelationalOperator::LessEqual => Condition::any([has_ordering(-1)?, has_ordering(0)?]),
             RelationalOperator::GreaterEqual => Condition::any([has_ordering(0)?, has_ordering(1)?]),
         };
-        Some(if signed_relation.is_negated { condition.not() } else { condition })
+        Some(if signed.is_negated { condition.not() } else { condition })
     }
 
     /// Encodes an integer expression as a term for the solver.
@@ -199,11 +192,7 @@ impl Encoding {
             Kind::Negative(operand) => self.term(operand)?.checked_mul(-1),
             Kind::Call(name, arguments) => {
                 let is_supported = matches!(&**name, "mod" | "modulo" | "min" | "max" | "abs");
-                if !is_supported
-                    || arguments
-                        .iter()
-                        .any(|argument| !matches!(argument.type_(), Type::Integer(_)) || argument.rank() != 0)
-                {
+                if !is_supported || !arguments.iter().all(Formula::is_integer_scalar) {
                     return Some(variable_term(self.symbolic_variable(formula)));
                 }
                 let terms: Vec<Term> = arguments.iter().map(|argument| self.term(argument)).collect::<Option<_>>()?;

@@ -35,9 +35,8 @@ pub(super) fn declared_contract(unit: &BackwardUnit<'_>) -> ProcedureContract {
     for position in positions() {
         let calls = unit.changes.calls(unit.flow.statements[position]);
         let contracts = || calls.iter().map(|callee| callee.contract.as_ref());
-        procedure.changed_variables.extend(
-            contracts().flatten().flat_map(|contract| &contract.changed_variables).filter(is_nonlocal).cloned(),
-        );
+        let changed_by_callees = contracts().flatten().flat_map(|contract| &contract.changed_variables);
+        procedure.changed_variables.extend(changed_by_callees.filter(is_nonlocal).cloned());
         let is_open = calls.is_empty()
             || contracts().any(|contract| contract.is_none_or(|contract| contract.may_change_anything));
         procedure.may_change_anything |= is_open && unit.changes.has_impure_call_at(position);

@@ -73,11 +73,8 @@ pub(super) fn overlap(changed: &Formula, part: &Formula) -> Overlap {
     let mut is_partial = false;
     for (left, right) in changed_path.iter().zip(&part_path) {
         match (left.kind(), right.kind()) {
-            (Kind::Component(_, left), Kind::Component(_, right)) => {
-                if left.name != right.name {
-                    return Overlap::None;
-                }
-            }
+            (Kind::Component(_, left), Kind::Component(_, right)) if left.name != right.name => return Overlap::None,
+            (Kind::Component(..), Kind::Component(..)) => {}
             (Kind::Element(_, left), Kind::Element(_, right)) => match same_element_condition(left, right) {
                 Some(condition) if condition.is_logical(false) => return Overlap::None,
                 Some(condition) => conditions.push(condition),
@@ -112,16 +109,16 @@ fn same_element_condition(left: &[FormulaSubscript], right: &[FormulaSubscript])
     let mut is_known = true;
     for pair in left.iter().zip(right) {
         match pair {
-            (FormulaSubscript::Index(left_index), FormulaSubscript::Index(right_index))
-                if left_index.rank() == 0 && right_index.rank() == 0 =>
+            (FormulaSubscript::Index(left), FormulaSubscript::Index(right))
+                if left.rank() == 0 && right.rank() == 0 =>
             {
-                let equality = build::compare(RelationalOperator::Equal, left_index.clone(), right_index.clone());
+                let equality = build::compare(RelationalOperator::Equal, left.clone(), right.clone());
                 if equality.is_logical(false) {
                     return Some(equality);
                 }
                 conditions.push(equality);
             }
-            (left_subscript, right_subscript) => is_known &= left_subscript == right_subscript,
+            (left, right) => is_known &= left == right,
         }
     }
     is_known.then(|| super::connect::all(conditions))
@@ -135,8 +132,7 @@ pub(super) fn assigned_part(value: &Formula, steps: &[Formula], rank: u8) -> Opt
         part = match step.kind() {
             // A scalar is assigned to each element.
             Kind::Element(..) if part.rank() == 0 && rank > 0 => part,
-            Kind::Element(_, subscripts) if root_variable(&part).is_some() => build::element(part, subscripts.clone()),
-            Kind::Element(_, subscripts) if matches!(part.kind(), Kind::Array(_)) => {
+            Kind::Element(_, subscripts) if root_variable(&part).is_some() || matches!(part.kind(), Kind::Array(_)) => {
                 build::element(part, subscripts.clone())
             }
             Kind::Component(_, member) if root_variable(&part).is_some() => build::component(part, member.clone()),

@@ -25,9 +25,9 @@ pub(super) fn normal_ends(unit: &BackwardUnit<'_>, failures: &Failures) -> Vec<N
             });
             own_failure.map_or(build::logical(false), |failure| not(&failure.condition))
         };
-        let mut add = |is_in_action, passes: Formula, stop_condition| {
-            if !passes.is_logical(true) {
-                ends.push(NormalEnd { position, is_in_action, continues_if: passes, no_return_if: stop_condition });
+        let mut add = |is_in_action, continues_if: Formula, no_return_if| {
+            if !continues_if.is_logical(true) {
+                ends.push(NormalEnd { position, is_in_action, continues_if, no_return_if });
             }
         };
         for callee in unit.changes.function_references(id) {
@@ -70,24 +70,22 @@ impl Failures {
         &self,
         unit: &BackwardUnit<'_>,
         position: FlowPosition,
-        precondition: Formula,
+        mut precondition: Formula,
     ) -> Formula {
         let first = self.normal_ends.partition_point(|end| end.position < position);
-        let mut weaker_precondition = precondition;
         for end in self.normal_ends[first..].iter().take_while(|end| end.position == position) {
             // If it fails anyway, the following code imposes no condition.
-            let is_certain_failure =
-                self.certain.get(&position).is_some_and(|is_in_action| *is_in_action == end.is_in_action);
+            let is_certain_failure = self.certain.get(&position) == Some(&end.is_in_action);
             let Some(stop_condition) = end.no_return_if.as_ref().filter(|_| !is_certain_failure) else { continue };
             let id = unit.flow.statements[position];
-            weaker_precondition = match &unit.tree.statements[id].kind {
+            precondition = match &unit.tree.statements[id].kind {
                 // Do not lengthen an unknown condition with its guard.
                 StatementKind::If { condition, .. } if end.is_in_action && !stop_condition.has_unknown() => {
-                    any([all([unit.lowering.expression(id, condition), stop_condition.clone()]), weaker_precondition])
+                    any([all([unit.lowering.expression(id, condition), stop_condition.clone()]), precondition])
                 }
-                _ => any([stop_condition.clone(), weaker_precondition]),
+                _ => any([stop_condition.clone(), precondition]),
             };
         }
-        weaker_precondition
+        precondition
     }
 }

@@ -27,16 +27,15 @@ type EdgeFacts = Vec<(BlockId, Vec<Formula>)>;
 /// Returns the reachable blocks in topological order, ignoring back edges.
 fn topological_order(control: &ControlFlow) -> Vec<BlockId> {
     let mut order: Vec<BlockId> = Vec::new();
-    let mut visited_blocks = vec![false; control.blocks.len()];
+    let mut is_visited = vec![false; control.blocks.len()];
     let mut pending = vec![(BlockId::new(0), false)];
     while let Some((block, is_done)) = pending.pop() {
         if is_done {
             order.push(block);
-        } else if !std::mem::replace(&mut visited_blocks[block.index()], true) {
+        } else if !std::mem::replace(&mut is_visited[block.index()], true) {
             pending.push((block, true));
-            pending.extend(
-                control.successors(block).filter(|next| !visited_blocks[next.index()]).map(|next| (next, false)),
-            );
+            let unvisited = control.successors(block).filter(|next| !is_visited[next.index()]);
+            pending.extend(unvisited.map(|next| (next, false)));
         }
     }
     order.reverse();
@@ -56,13 +55,13 @@ fn simplify_assuming(fact: &Formula, formula: &Formula) -> Formula {
             let new_parts: Vec<Formula> = parts.iter().map(|part| simplify_assuming(fact, part)).collect();
             if are_same_nodes(&new_parts, parts) { formula.clone() } else { all(new_parts) }
         }
-        Kind::Call(name, parts) if &**name == "merge" && formula.rank() == 0 => match parts.as_slice() {
-            [when_true, _, mask] if implies(fact, mask) => simplify_assuming(fact, when_true),
-            [_, when_false, mask] if implies(fact, &not(mask)) => simplify_assuming(fact, when_false),
-            [when_true, when_false, mask] => {
+        _ if formula.rank() == 0 => match formula.as_merge() {
+            Some([when_true, _, mask]) if implies(fact, mask) => simplify_assuming(fact, when_true),
+            Some([_, when_false, mask]) if implies(fact, &not(mask)) => simplify_assuming(fact, when_false),
+            Some([when_true, when_false, mask]) => {
                 merge(mask, &simplify_assuming(fact, when_true), &simplify_assuming(fact, when_false))
             }
-            _ => formula.clone(),
+            None => formula.clone(),
         },
         _ => formula.clone(),
     }
@@ -77,20 +76,17 @@ impl BackwardAnalysis<'_> {
         let mut after: IndexVec<BlockId, EdgeFacts> = index_vec![Vec::new(); control.blocks.len()];
         for block in topological_order(control) {
             let mut common: Option<Vec<Formula>> = (block.index() == 0).then(Vec::new);
-            let mut is_come_back_to = false;
+            let mut has_back_edge = false;
             for before in control.predecessors(block) {
                 let edge_facts = after[before].iter().find(|(target, _)| *target == block);
                 let Some((_, facts)) = edge_facts else {
-                    is_come_back_to = true;
+                    has_back_edge = true;
                     continue;
                 };
-                common = Some(match common {
-                    None => facts.clone(),
-                    Some(common) => common.into_iter().filter(|fact| facts.contains(fact)).collect(),
-                });
+                common.get_or_insert_with(|| facts.clone()).retain(|fact| facts.contains(fact));
             }
             let mut facts = common.unwrap_or_default();
-            if is_come_back_to {
+            if has_back_edge {
                 facts.retain(|fact| self.loop_preserves(block, fact));
             }
             facts.truncate(MAX_FACTS);
@@ -146,8 +142,8 @@ impl BackwardAnalysis<'_> {
 }
 
 impl Propagation<'_> {
-    /// Simplifies the precondition of a statement with the facts on entry to its block. If `precondition` is a non-logical
-    /// value instead of a condition, also replaces its partly unknown alternatives with one unknown value.
+    /// Simplifies the precondition of a statement with the facts on entry to its block. If `precondition` is a
+    /// non-logical value instead of a condition, also replaces its partly unknown alternatives with one unknown value.
     pub(super) fn simplify_with_facts(&self, position: FlowPosition, mut precondition: Formula) -> Formula {
         if precondition.size() <= MAX_UNSIMPLIFIED_SIZE {
             return precondition;
@@ -156,11 +152,9 @@ impl Propagation<'_> {
         let block = control.block_of[position];
         let before = control.blocks[block].first.index()..position.index();
         for fact in &self.analysis.facts.get_or_init(|| self.analysis.compute_facts())[block] {
-            let simplified_precondition = simplify_assuming(fact, &precondition);
-            if !simplified_precondition.is_same_node(&precondition)
-                && self.analysis.statements_preserve(before.clone(), fact)
-            {
-                precondition = simplified_precondition;
+            let simplified = simplify_assuming(fact, &precondition);
+            if !simplified.is_same_node(&precondition) && self.analysis.statements_preserve(before.clone(), fact) {
+                precondition = simplified;
             }
         }
         if self.goal.target.is_some() || precondition.type_() == Type::Logical {

@@ -28,18 +28,14 @@ pub(super) struct Failure {
 impl Failure {
     /// Builds the requirement that `condition` holds, with this failure's location and message.
     pub(super) fn requirement(&self, condition: Formula) -> Requirement {
-        let Failure { location, message, call_chain, has_ambiguous_callee: is_one_of_several, .. } = self.clone();
-        Requirement { condition, location, message, call_chain, has_ambiguous_callee: is_one_of_several }
+        let Failure { location, message, call_chain, has_ambiguous_callee, .. } = self.clone();
+        Requirement { condition, location, message, call_chain, has_ambiguous_callee }
     }
 
     /// Converts this failure to an `Undecided` entry, which has a reason in place of the condition.
     pub(super) fn undecided(&self, reason: UndecidedReason) -> Undecided {
-        Undecided {
-            location: self.location.clone(),
-            message: self.message.clone(),
-            call_chain: self.call_chain.clone(),
-            reason,
-        }
+        let Failure { location, message, call_chain, .. } = self.clone();
+        Undecided { location, message, call_chain, reason }
     }
 }
 

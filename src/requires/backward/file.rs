@@ -65,7 +65,7 @@ pub struct FileConditions<'v> {
 }
 
 impl<'v> FileConditions<'v> {
-    /// Analyses the procedures of a file. If `earlier_summary` holds the results of an earlier analysis, they are reused.
+    /// Analyses the procedures of a file. The results in `earlier_summary` are reused, if there is one.
     pub fn new(
         view: &'v FileView<'_>,
         program: &'v ProgramModel,
@@ -160,7 +160,6 @@ impl<'v> FileConditions<'v> {
         Some(act(&BackwardUnit { tree, resolved, flow, callees, variables, unknowns, changes, lowering, statements }))
     }
 }
-
 impl CalleeLookup for FileConditions<'_> {
     fn callee(&self, statement: StatementId, reference: &Reference) -> Option<Callee<'_>> {
         let site = self.calls.site(statement, reference).filter(|site| site.resolution != CallResolution::Intrinsic)?;

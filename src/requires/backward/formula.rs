@@ -283,15 +283,14 @@ impl Formula {
         let mut hasher = FxHasher::default();
         kind.hash(&mut hasher);
         let hash = hasher.finish();
-        let (mut size, mut roots, mut subjects) = (1_u32, 0, 0);
-        let mut quantifier = 0;
+        let (mut size, mut root_filter, mut subject_filter, mut max_quantifier_id) = (1_u32, 0, 0, 0);
         let mut contents =
             Contents { has_allocation_inquiry: kind.inquired_allocatable().is_some(), ..Contents::default() };
         kind.for_each_child(&mut |part| {
             size = size.saturating_add(part.0.size);
-            quantifier = quantifier.max(part.0.max_quantifier_id);
-            roots |= part.0.root_filter;
-            subjects |= part.0.subject_filter;
+            max_quantifier_id = max_quantifier_id.max(part.0.max_quantifier_id);
+            root_filter |= part.0.root_filter;
+            subject_filter |= part.0.subject_filter;
             contents.has_unknown |= part.0.contents.has_unknown;
             contents.has_allocation_inquiry |= part.0.contents.has_allocation_inquiry;
             contents.has_character_code |= part.0.contents.has_character_code;
@@ -299,15 +298,15 @@ impl Formula {
         });
         match &kind {
             Kind::Value(variable) => {
-                roots |= root_bit(&variable.root);
+                root_filter |= root_bit(&variable.root);
                 contents.has_shared_variable = variable.root.is_shared();
             }
             Kind::Input(input) => {
-                roots |= input.previous_value.0.root_filter;
+                root_filter |= input.previous_value.0.root_filter;
                 contents.has_shared_variable = input.previous_value.0.contents.has_shared_variable;
             }
-            Kind::BoundVariable(_) => roots = hash_bit(hash),
-            Kind::ForAll(counter, _) => quantifier = quantifier.max(counter.id),
+            Kind::BoundVariable(_) => root_filter = hash_bit(hash),
+            Kind::ForAll(counter, _) => max_quantifier_id = max_quantifier_id.max(counter.id),
             Kind::Unknown(_) => contents.has_unknown = true,
             Kind::Call(name, _) => contents.has_character_code |= matches!(&**name, "ichar" | "iachar"),
             _ => {}
@@ -315,22 +314,14 @@ impl Formula {
         match &kind {
             Kind::All(_) | Kind::Any(_) | Kind::Not(_) | Kind::Equivalent(..) => {}
             Kind::Call(name, _) if matches!(&**name, "all" | "any") => {}
-            Kind::Logical(_) => subjects = 0,
-            Kind::Compare(_, left, _) => subjects = hash_bit(left.0.hash),
-            _ => subjects = hash_bit(hash),
+            Kind::Logical(_) => subject_filter = 0,
+            Kind::Compare(_, left, _) => subject_filter = hash_bit(left.0.hash),
+            _ => subject_filter = hash_bit(hash),
         }
         let (type_, rank) = super::typing::type_and_rank(&kind);
-        Formula(Arc::new(FormulaNode {
-            hash,
-            size,
-            root_filter: roots,
-            subject_filter: subjects,
-            contents,
-            max_quantifier_id: quantifier,
-            type_,
-            rank,
-            kind,
-        }))
+        let node =
+            FormulaNode { hash, size, root_filter, subject_filter, contents, max_quantifier_id, type_, rank, kind };
+        Formula(Arc::new(node))
     }
 
     pub fn kind(&self) -> &Kind {
@@ -384,12 +375,10 @@ impl Formula {
         self.0.contents.has_allocation_inquiry
     }
 
-    /// Returns whether the expression uses the code of a character, as `iachar(c)` does.
     pub fn has_character_code(&self) -> bool {
         self.0.contents.has_character_code
     }
 
-    /// Returns whether the expression mentions a variable that other units can access.
     pub fn has_shared_variable(&self) -> bool {
         self.0.contents.has_shared_variable
     }
@@ -451,6 +440,16 @@ impl Formula {
     /// Returns the expression's value if it is an integer constant.
     pub fn as_integer(&self) -> Option<i64> {
         if let Kind::Integer(value) = self.kind() { Some(*value) } else { None }
+    }
+
+    /// Returns the arguments `[when_true, when_false, mask]` if the expression is a reference to MERGE.
+    pub fn as_merge(&self) -> Option<&[Formula; 3]> {
+        let Kind::Call(name, arguments) = self.kind() else { return None };
+        arguments.as_slice().try_into().ok().filter(|_| &**name == "merge")
+    }
+
+    pub fn is_integer_scalar(&self) -> bool {
+        matches!(self.type_(), Type::Integer(_)) && self.rank() == 0
     }
 
     /// Returns whether both formulas point to the same node.
@@ -530,10 +529,7 @@ impl Kind {
             }
             Kind::Negative(operand) | Kind::Not(operand) => visit(operand),
             Kind::ForAll(counter, body) => {
-                visit(&counter.first);
-                visit(&counter.last);
-                visit(&counter.step);
-                visit(body);
+                [&counter.first, &counter.last, &counter.step, body].into_iter().for_each(visit);
             }
         }
     }

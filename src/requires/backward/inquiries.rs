@@ -27,10 +27,10 @@ pub(super) fn map_subscripts(designator: &Formula, change: &mut dyn FnMut(&Formu
     match designator.kind() {
         Kind::Value(_) => designator.clone(),
         Kind::Component(object, member) => build::component(map_subscripts(object, change), member.clone()),
-        Kind::Element(array, subscripts) => build::element(
-            map_subscripts(array, change),
-            subscripts.iter().map(|subscript| subscript.map(change)).collect(),
-        ),
+        Kind::Element(array, subscripts) => {
+            let array = map_subscripts(array, change);
+            build::element(array, subscripts.iter().map(|subscript| subscript.map(change)).collect())
+        }
         Kind::Substring(text, first, last) => {
             let [first, last] = [first, last].map(|bound| bound.as_ref().map(&mut *change));
             Formula::new(Kind::Substring(map_subscripts(text, change), first, last))
@@ -64,10 +64,6 @@ pub(super) fn before_allocation(formula: &Formula, object: &Formula, is_allocate
 
 /// Returns the extent that ALLOCATE gives a dimension with these bounds.
 fn extent(bounds: &FormulaSubscript) -> Option<Formula> {
-    match bounds {
-        FormulaSubscript::Index(upper) => {
-            extent_of_subscript(&FormulaSubscript::Section(Some(build::integer(1)), Some(upper.clone()), None))
-        }
-        FormulaSubscript::Section(..) => extent_of_subscript(bounds),
-    }
+    let FormulaSubscript::Index(upper) = bounds else { return extent_of_subscript(bounds) };
+    extent_of_subscript(&FormulaSubscript::Section(Some(build::integer(1)), Some(upper.clone()), None))
 }

@@ -25,25 +25,18 @@ pub(super) fn fold(name: &str, arguments: &[Formula]) -> Option<Formula> {
         ("abs" | "mod" | "modulo", _) => fold_integer_call(name, arguments),
         ("min" | "max", _) => fold_integer_call(name, arguments).or_else(|| fold_min_max(name, arguments)),
         ("int", [operand]) if matches!(operand.type_(), Type::Integer(4)) => Some(operand.clone()),
-        ("real", [operand]) => match operand.kind() {
-            Kind::Integer(_) | Kind::Real(_) => Some(real(numeric_value(operand)?, 4)),
-            _ if operand.type_() == Type::Real(4) => Some(operand.clone()),
-            _ => None,
-        },
-        ("dble", [operand]) => match operand.kind() {
-            Kind::Integer(_) | Kind::Real(_) => Some(real(numeric_value(operand)?, 8)),
-            _ if operand.type_() == Type::Real(8) => Some(operand.clone()),
-            _ => None,
-        },
-        ("trim" | "adjustl", [operand]) => match operand.kind() {
-            Kind::Text(value) if name == "trim" => Some(text(value)),
-            Kind::Text(value) => Some(text(value.trim_start_matches(' '))),
-            _ => None,
-        },
-        ("len_trim", [operand]) => match operand.kind() {
-            Kind::Text(value) => i64::try_from(value.len()).ok().map(integer),
-            _ => None,
-        },
+        ("real" | "dble", [operand]) => {
+            let kind = if name == "real" { 4 } else { 8 };
+            match operand.kind() {
+                Kind::Integer(_) | Kind::Real(_) => Some(real(numeric_value(operand)?, kind)),
+                _ => (operand.type_() == Type::Real(kind)).then(|| operand.clone()),
+            }
+        }
+        ("trim", [operand]) if let Kind::Text(value) = operand.kind() => Some(text(value)),
+        ("adjustl", [operand]) if let Kind::Text(value) = operand.kind() => Some(text(value.trim_start_matches(' '))),
+        ("len_trim", [operand]) if let Kind::Text(value) = operand.kind() => {
+            i64::try_from(value.len()).ok().map(integer)
+        }
         ("len", [operand]) => match operand.type_() {
             Type::Character(Some(length)) if !matches!(operand.kind(), Kind::Text(_)) => Some(integer(length.into())),
             _ => None,
@@ -65,17 +58,14 @@ fn fold_integer_call(name: &str, arguments: &[Formula]) -> Option<Formula> {
 
 /// Returns the smallest or the largest of some constants.
 fn fold_min_max(name: &str, arguments: &[Formula]) -> Option<Formula> {
-    let is_less = |left: &Formula, right: &Formula| Some(numeric_value(left)? < numeric_value(right)?);
-    let mut best: Option<&Formula> = None;
+    let mut best = arguments.first()?;
     for argument in arguments {
-        let is_better = best
-            .map_or(Some(true), |best| if name == "min" { is_less(argument, best) } else { is_less(best, argument) });
-        numeric_value(argument)?;
-        if is_better? {
-            best = Some(argument);
+        let (value, best_value) = (numeric_value(argument)?, numeric_value(best)?);
+        if name == "min" && value < best_value || name == "max" && value > best_value {
+            best = argument;
         }
     }
-    best.cloned()
+    Some(best.clone())
 }
 
 /// Simplifies ALL or ANY of a mask that is a scalar or an array constructor.

@@ -5,7 +5,7 @@ use camfort_semantics::sums::{Arithmetic, Operation, linear_sum};
 use camfort_source::limits;
 
 use super::build::{arithmetic, integer, negative};
-use super::formula::{Formula, FormulaOperator, Kind, Type};
+use super::formula::{Formula, FormulaOperator, Kind};
 
 /// A linear sum `c1*x1 + c2*x2 + ... + constant` with non-zero coefficients. The terms are in source order.
 #[derive(Clone, Debug, PartialEq)]
@@ -63,11 +63,9 @@ impl Linear {
             result = Some(result.map_or(term.clone(), |sum| raw(FormulaOperator::Add, sum, term)));
         }
         if result.is_none() && self.constant != 0 && !negative_terms.is_empty() {
-            result = Some(integer(self.constant));
-            for (atom, factor) in negative_terms {
-                result = result.map(|sum| raw(FormulaOperator::Subtract, sum, scaled(atom, -factor)));
-            }
-            return result.unwrap_or_else(|| integer(self.constant));
+            let subtract =
+                |sum, (atom, factor): &(Formula, i64)| raw(FormulaOperator::Subtract, sum, scaled(atom, -factor));
+            return negative_terms.into_iter().fold(integer(self.constant), subtract);
         }
         for (atom, factor) in negative_terms {
             let term = scaled(atom, factor.saturating_neg());
@@ -92,8 +90,7 @@ fn numbered_sum<'f>(formula: &'f Formula, atoms: &mut Vec<&'f Formula>) -> Optio
             atoms.push(atom);
             atoms.len() - 1
         });
-        let is_integer = matches!(atom.type_(), Type::Integer(_)) && atom.rank() == 0;
-        (is_integer && !limits::exceeds!(atoms.len(), MAX_TERMS)).then(|| Affine::atom(index))
+        (atom.is_integer_scalar() && !limits::exceeds!(atoms.len(), MAX_TERMS)).then(|| Affine::atom(index))
     })
 }
 

@@ -54,31 +54,28 @@ pub enum NormalStop {
 impl ProcedureContract {
     /// Combines the contracts of several possible callees. A variable may change if any callee may change it.
     pub fn merge(contracts: &[Arc<ProcedureContract>]) -> Option<ProcedureContract> {
-        let (first, remaining_contracts) = contracts.split_first()?;
-        let mut combined_contract = ProcedureContract {
+        let (first, others) = contracts.split_first()?;
+        let never_stops = contracts.iter().all(|contract| matches!(contract.termination, NormalStop::Never));
+        let mut merged = ProcedureContract {
             name: first.name.clone(),
             dummies: first.dummies.clone(),
             changed_variables: first.changed_variables.clone(),
             may_change_anything: first.may_change_anything,
             is_merged: true,
-            termination: if contracts.iter().all(|contract| matches!(contract.termination, NormalStop::Never)) {
-                NormalStop::Never
-            } else {
-                NormalStop::Possible
-            },
+            termination: if never_stops { NormalStop::Never } else { NormalStop::Possible },
             ..ProcedureContract::default()
         };
-        for contract in remaining_contracts {
-            if contract.dummies.len() != combined_contract.dummies.len() {
+        for contract in others {
+            if contract.dummies.len() != merged.dummies.len() {
                 return None;
             }
-            for (dummy, counterpart) in combined_contract.dummies.iter_mut().zip(&contract.dummies) {
+            for (dummy, counterpart) in merged.dummies.iter_mut().zip(&contract.dummies) {
                 dummy.is_changed |= counterpart.is_changed;
             }
-            combined_contract.changed_variables.extend(contract.changed_variables.iter().cloned());
-            combined_contract.may_change_anything |= contract.may_change_anything;
+            merged.changed_variables.extend(contract.changed_variables.iter().cloned());
+            merged.may_change_anything |= contract.may_change_anything;
         }
-        Some(combined_contract)
+        Some(merged)
     }
 }
 

@@ -152,15 +152,15 @@ impl<'u> BackwardAnalysis<'u> {
     /// Returns the given positions and all positions that are reachable from them.
     pub(super) fn positions_reachable_from(&self, positions: &[FlowPosition]) -> FixedBitSet {
         let control = &self.unit.flow.control;
-        let mut reachable_positions = FixedBitSet::with_capacity(self.unit.flow.statements.len());
+        let mut reachable = FixedBitSet::with_capacity(self.unit.flow.statements.len());
         let mut successors: Vec<BlockId> = Vec::new();
         for &position in positions {
             let block = control.block_of[position];
-            reachable_positions.insert_range(position.index()..control.blocks[block].last.index() + 1);
+            reachable.insert_range(position.index()..control.blocks[block].last.index() + 1);
             successors.extend(control.successors(block));
         }
-        reachable_positions.extend(control.positions_in(&control.reachable_from(&successors)).map(FlowPosition::index));
-        reachable_positions
+        reachable.extend(control.positions_in(&control.reachable_from(&successors)).map(FlowPosition::index));
+        reachable
     }
 
     /// Returns whether control may reach a statement and continue after it without failing.
@@ -197,37 +197,32 @@ impl<'u> BackwardAnalysis<'u> {
     /// RETURN, or a STOP that is not a certain failure.
     pub(super) fn may_leave_in_action(&self, block: BlockId, end: FlowPosition) -> bool {
         let basic_block = self.unit.flow.control.blocks[block];
-        (basic_block.first.index()..=basic_block.last.index())
-            .map(FlowPosition::new)
-            .take_while(|&position| position < end)
-            .any(|position| {
-                let id = self.unit.flow.statements[position];
-                let action = self.unit.tree.statements[id].kind.action();
-                let is_certain = self.failures.certain.contains_key(&position);
-                action.is_some_and(|action| {
-                    matches!(action.kind, StatementKind::Return(_))
-                        || matches!(action.kind, StatementKind::Stop { .. }) && !is_certain
-                })
-            })
+        let positions = (basic_block.first.index()..=basic_block.last.index()).map(FlowPosition::new);
+        positions.take_while(|&position| position < end).any(|position| {
+            let id = self.unit.flow.statements[position];
+            let Some(action) = self.unit.tree.statements[id].kind.action() else { return false };
+            matches!(action.kind, StatementKind::Return(_))
+                || matches!(action.kind, StatementKind::Stop { .. }) && !self.failures.certain.contains_key(&position)
+        })
     }
 
     /// Returns the precondition on entry to the unit, or `None` if it cannot be computed.
-    pub(super) fn entry_precondition(&self, question: &Goal) -> Option<Precondition> {
-        self.partial_entry_precondition(question).ok().map(|(precondition, _)| precondition)
+    pub(super) fn entry_precondition(&self, goal: &Goal) -> Option<Precondition> {
+        self.partial_entry_precondition(goal).ok().map(|(precondition, _)| precondition)
     }
 
     /// Returns the precondition on entry to the unit and, if part of it became unknown, the reason. Returns an error if
     /// the whole precondition became unknown.
     pub(super) fn partial_entry_precondition(
         &self,
-        question: &Goal,
+        goal: &Goal,
     ) -> Result<(Precondition, Option<UndecidedReason>), UndecidedReason> {
         let control = &self.unit.flow.control;
         if control.blocks.is_empty() || limits::reached!(MAX_WORK_OF_UNIT, self.work_left.get() == 0) {
             return Err(UndecidedReason::TooLarge);
         }
         let count = control.blocks.len();
-        let relevant_blocks = match &question.target {
+        let blocks_reaching_goal = match &goal.target {
             None => {
                 let mut all_blocks = FixedBitSet::with_capacity(count);
                 all_blocks.insert_range(..);
@@ -237,8 +232,8 @@ impl<'u> BackwardAnalysis<'u> {
         };
         let mut propagation = Propagation {
             analysis: self,
-            goal: question,
-            blocks_reaching_goal: relevant_blocks,
+            goal,
+            blocks_reaching_goal,
             preconditions: index_vec![None; count],
             back_edge_preconditions: index_vec![None; count],
             depth: 0,
@@ -253,14 +248,11 @@ impl<'u> BackwardAnalysis<'u> {
         let precondition = propagation.returned_value(precondition);
         self.work_left.set(self.work_left.get().saturating_sub(propagation.work));
         if propagation.has_given_up {
-            Err(propagation.loss_reason.unwrap_or(UndecidedReason::TooLarge))
-        } else {
-            Ok((precondition, propagation.loss_reason))
+            return Err(propagation.loss_reason.unwrap_or(UndecidedReason::TooLarge));
         }
+        Ok((precondition, propagation.loss_reason))
     }
-}
 
-impl BackwardAnalysis<'_> {
     /// Returns the blocks from which `block` is reachable.
     fn blocks_reaching(&self, block: BlockId) -> Rc<FixedBitSet> {
         let find = || Rc::new(self.unit.flow.control.blocks_reaching(block));
@@ -307,8 +299,8 @@ impl Propagation<'_> {
         if self.has_given_up {
             return None;
         }
-        if let Some(cached_precondition) = &self.preconditions[block] {
-            return cached_precondition.clone();
+        if let Some(cached) = &self.preconditions[block] {
+            return cached.clone();
         }
         let precondition = if !self.blocks_reaching_goal.contains(block.index()) {
             // The goal is not reachable from this block.
@@ -326,13 +318,11 @@ impl Propagation<'_> {
         precondition
     }
 
-    /// Returns the precondition at a point from which the target statement cannot be reached. `is_failing` is set if the
-    /// path fails there.
+    /// Returns the precondition at a point from which the target statement cannot be reached. `is_failing` is set if
+    /// the path fails there.
     fn off_target_precondition(&self, is_failing: bool) -> Precondition {
-        if !is_failing || self.goal.covers_all_paths {
-            return Some(self.goal.at_return.clone()).filter(|_| self.goal.target.is_some() || !is_failing);
-        }
-        None
+        let is_considered = !is_failing || self.goal.covers_all_paths && self.goal.target.is_some();
+        is_considered.then(|| self.goal.at_return.clone())
     }
 
     fn through_block(&mut self, block: BlockId) -> Precondition {
@@ -403,16 +393,16 @@ impl Propagation<'_> {
         if targets.is_empty() {
             return Some(self.goal.at_return.clone());
         }
-        let needs: Vec<Precondition> = targets.iter().map(|&target| self.edge_precondition(block, target)).collect();
+        let paths: Vec<Precondition> = targets.iter().map(|&target| self.edge_precondition(block, target)).collect();
         // If all paths have the same precondition, their conditions do not matter.
-        let mut preconditions = needs.iter().flatten();
+        let mut preconditions = paths.iter().flatten();
         let first = preconditions.next()?;
-        let may_fail = self.computes_non_logical_value() && needs.iter().any(Option::is_none);
+        let may_fail = self.computes_non_logical_value() && paths.iter().any(Option::is_none);
         if preconditions.all(|precondition| precondition == first) && !may_fail {
             return Some(first.clone());
         }
         let conditions = edge_conditions(unit.lowering, last, &targets);
-        self.combine_paths(conditions.into_iter().zip(needs).collect())
+        self.combine_paths(conditions.into_iter().zip(paths).collect())
     }
 
     pub(super) fn statement_precondition(&mut self, position: FlowPosition, after: Precondition) -> Precondition {
@@ -425,13 +415,10 @@ impl Propagation<'_> {
         let failing = self.analysis.failures.certain.get(&position).copied();
         let kind = &unit.tree.statements[id].kind;
         let StatementKind::If { condition, action } = kind else {
-            if let Some((_, condition)) = goal {
-                return Some(condition);
-            }
-            return if failing.is_some() {
-                self.off_target_precondition(true)
-            } else {
-                self.non_failing_precondition(position, after)
+            return match goal {
+                Some((_, condition)) => Some(condition),
+                None if failing.is_some() => self.off_target_precondition(true),
+                None => self.non_failing_precondition(position, after),
             };
         };
         if let Some((false, condition)) = goal {
@@ -446,9 +433,7 @@ impl Propagation<'_> {
         }
         let is_goal_or_failure = goal.is_some() || failing.is_some();
         let leaves = matches!(action.kind, StatementKind::Return(_) | StatementKind::Stop { .. });
-        if let (false, false, Some(postcondition)) = (is_goal_or_failure, leaves, &after)
-            && !self.is_affected(position, postcondition)
-        {
+        if !is_goal_or_failure && !leaves && after.as_ref().is_some_and(|after| !self.is_affected(position, after)) {
             return after;
         }
         let action_precondition = match goal {
@@ -467,10 +452,8 @@ impl Propagation<'_> {
     /// Returns the precondition of a statement for the postcondition `after`, assuming that the statement does not
     /// fail.
     fn non_failing_precondition(&self, position: FlowPosition, after: Precondition) -> Precondition {
-        let statements = self.analysis.unit.statements;
-        after.map(
-            |after| if self.is_affected(position, &after) { statements.precondition(&after, position) } else { after },
-        )
+        let (after, statements) = (after?, self.analysis.unit.statements);
+        Some(if self.is_affected(position, &after) { statements.precondition(&after, position) } else { after })
     }
 
     fn is_affected(&self, position: FlowPosition, formula: &Formula) -> bool {
@@ -480,9 +463,9 @@ impl Propagation<'_> {
 
 /// Combines the preconditions of several paths into one precondition. Each path comes with the condition under which it
 /// is taken. Paths without a precondition are omitted.
-pub(super) fn combine_paths(needs: Vec<(Formula, Precondition)>) -> Precondition {
+pub(super) fn combine_paths(paths: Vec<(Formula, Precondition)>) -> Precondition {
     let mut paths: Vec<(Formula, Formula)> =
-        needs.into_iter().filter_map(|(condition, precondition)| Some((condition, precondition?))).collect();
+        paths.into_iter().filter_map(|(condition, precondition)| Some((condition, precondition?))).collect();
     // Make a path without a precondition the default case, so that the others keep their own conditions.
     paths.sort_by_key(|(_, precondition)| precondition.is_logical(true));
     let mut paths = paths.into_iter().rev();

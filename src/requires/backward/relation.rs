@@ -60,15 +60,14 @@ impl RelationalOperator {
 
     /// Returns whether the relation holds for values with this ordering. `None` means unordered.
     pub fn holds(self, order: Option<Ordering>) -> bool {
-        match (self, order) {
-            (RelationalOperator::NotEqual, None) => true,
-            (_, None) => false,
-            (RelationalOperator::Equal, Some(order)) => order == Ordering::Equal,
-            (RelationalOperator::NotEqual, Some(order)) => order != Ordering::Equal,
-            (RelationalOperator::Less, Some(order)) => order == Ordering::Less,
-            (RelationalOperator::LessEqual, Some(order)) => order != Ordering::Greater,
-            (RelationalOperator::Greater, Some(order)) => order == Ordering::Greater,
-            (RelationalOperator::GreaterEqual, Some(order)) => order != Ordering::Less,
+        let Some(order) = order else { return self == Self::NotEqual };
+        match self {
+            Self::Equal => order.is_eq(),
+            Self::NotEqual => order.is_ne(),
+            Self::Less => order.is_lt(),
+            Self::LessEqual => order.is_le(),
+            Self::Greater => order.is_gt(),
+            Self::GreaterEqual => order.is_ge(),
         }
     }
 
@@ -82,6 +81,11 @@ impl SignedRelation {
     /// Creates a relation that is not negated.
     pub fn plain(relation: RelationalOperator) -> Self {
         SignedRelation { relation, is_negated: false }
+    }
+
+    /// Returns the relation with its sides exchanged.
+    pub fn reversed(self) -> Self {
+        SignedRelation { relation: self.relation.reversed(), ..self }
     }
 
     /// Returns the equivalent plain relation, ignoring NaN.

@@ -7,7 +7,7 @@ use super::build;
 use super::designator::root_variable;
 use super::failure::Failures;
 use super::formula::{Type, VariableRoot};
-use super::procedure::ProcedureContract;
+use super::procedure::{CalleeDummy, ProcedureContract};
 use super::unit::BackwardUnit;
 
 /// Returns whether a unit is a procedure that only checks and reports.
@@ -25,10 +25,8 @@ pub(super) fn only_reports(unit: &BackwardUnit<'_>, procedure: &ProcedureContrac
     if procedure.changed_variables.is_empty() && procedure.dummies.iter().all(|dummy| !dummy.is_changed) {
         return true;
     }
-    let has_result = procedure
-        .dummies
-        .iter()
-        .any(|dummy| dummy.is_changed && dummy.intent.is_some_and(|intent| intent != Intent::In));
+    let is_result = |dummy: &CalleeDummy| dummy.is_changed && dummy.intent.is_some_and(|intent| intent != Intent::In);
+    let has_result = procedure.dummies.iter().any(is_result);
     let takes_string = procedure.dummies.iter().any(|dummy| matches!(dummy.type_, Type::Character(_)));
     !has_result && takes_string && assigned_variables(unit).iter().all(|root| matches!(root, VariableRoot::Local(_)))
 }
@@ -38,9 +36,8 @@ pub(super) fn takes_message(procedure: &ProcedureContract) -> bool {
     let is_checked = |position| {
         procedure.requirements.iter().any(|requirement| requirement.condition.mentions(&VariableRoot::Dummy(position)))
     };
-    (0..)
-        .zip(&procedure.dummies)
-        .any(|(position, dummy)| matches!(dummy.type_, Type::Character(_)) && !is_checked(position))
+    let mut dummies = (0..).zip(&procedure.dummies);
+    dummies.any(|(position, dummy)| matches!(dummy.type_, Type::Character(_)) && !is_checked(position))
 }
 
 /// Returns whether a unit is a procedure that stops the program on every path, without computing a result first.

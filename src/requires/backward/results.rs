@@ -13,19 +13,16 @@ const MAX_FAILURE_CONDITION_SIZE: u32 = 8;
 impl Propagation<'_> {
     /// Combines the preconditions of several paths into one precondition. Each path comes with the condition under
     /// which it is taken.
-    pub(super) fn combine_paths(&self, mut needs: Vec<(Formula, Precondition)>) -> Precondition {
+    pub(super) fn combine_paths(&self, mut paths: Vec<(Formula, Precondition)>) -> Precondition {
         if !self.computes_non_logical_value() {
-            return combine_paths(needs);
+            return combine_paths(paths);
         }
-        let failing: Vec<Formula> = needs
-            .iter()
-            .filter(|(_, precondition)| precondition.is_none())
-            .map(|(condition, _)| condition.clone())
-            .collect();
-        for (_, precondition) in &mut needs {
+        let failing_paths = paths.iter().filter(|(_, precondition)| precondition.is_none());
+        let failing: Vec<Formula> = failing_paths.map(|(condition, _)| condition.clone()).collect();
+        for (_, precondition) in &mut paths {
             precondition.take_if(|precondition| self.is_failure_placeholder(precondition));
         }
-        let result = combine_paths(needs)?;
+        let result = combine_paths(paths)?;
         // A failure for other values of a status matters to the code that sets the status.
         let is_status_test = |condition: &&Formula| match condition.kind() {
             Kind::Compare(_, left, right)
@@ -35,11 +32,8 @@ impl Propagation<'_> {
             }
             _ => false,
         };
-        let status_tests = failing.iter().filter(is_status_test);
-        Some(
-            status_tests
-                .fold(result.clone(), |value, condition| merge(condition, self.failure_placeholder(&value), &value)),
-        )
+        let fail_if = |value: Formula, condition| merge(condition, self.failure_placeholder(&value), &value);
+        Some(failing.iter().filter(is_status_test).fold(result.clone(), fail_if))
     }
 
     /// Returns whether this propagation computes a non-logical value, such as an integer result, rather than a
@@ -50,40 +44,32 @@ impl Propagation<'_> {
 
     /// Returns the placeholder that stands for the returned value on paths where the unit fails and so returns nothing.
     fn failure_placeholder(&self, prototype: &Formula) -> &Formula {
-        let location =
-            || self.analysis.unit.unknowns.location_of(self.analysis.unit.flow.statements[FlowPosition::new(0)]);
-        self.failure_placeholder.get_or_init(|| {
-            self.analysis.unit.unknowns.fresh_value("", location(), prototype.type_(), prototype.rank())
-        })
+        let unit = self.analysis.unit;
+        let first = FlowPosition::new(0);
+        self.failure_placeholder.get_or_init(|| unit.unknowns.fresh_like(prototype, unit.flow.statements[first]))
     }
 
     /// Returns whether a value is the placeholder for a failing path.
     pub(super) fn is_failure_placeholder(&self, value: &Formula) -> bool {
-        self.failure_placeholder.get().is_some_and(|arbitrary| value == arbitrary)
+        self.failure_placeholder.get().is_some_and(|placeholder| value == placeholder)
     }
 
     /// Removes the placeholders for failing paths from a returned value. The value becomes unknown if a placeholder
     /// remains.
     pub(super) fn returned_value(&self, precondition: Precondition) -> Precondition {
-        let Some(arbitrary) = self.failure_placeholder.get() else { return precondition };
+        let Some(placeholder) = self.failure_placeholder.get() else { return precondition };
         let value = self.without_failure_placeholders(&precondition?);
-        let is_left = value.any_node(&mut |node| node == arbitrary);
-        Some(if is_left { self.unknown_value(FlowPosition::new(0)) } else { value })
+        let has_placeholder = value.any_node(&mut |node| node == placeholder);
+        Some(if has_placeholder { self.unknown_value(FlowPosition::new(0)) } else { value })
     }
 
     fn without_failure_placeholders(&self, value: &Formula) -> Formula {
-        let Kind::Call(name, parts) = value.kind() else { return value.clone() };
-        match (&**name, parts.as_slice()) {
-            ("merge", [when_true, when_false, mask]) => {
-                let (when_true, when_false) =
-                    (self.without_failure_placeholders(when_true), self.without_failure_placeholders(when_false));
-                match (self.is_failure_placeholder(&when_true), self.is_failure_placeholder(&when_false)) {
-                    (true, _) => when_false,
-                    (_, true) => when_true,
-                    _ => merge(mask, &when_true, &when_false),
-                }
-            }
-            _ => value.clone(),
+        let Some([when_true, when_false, mask]) = value.as_merge() else { return value.clone() };
+        let [when_true, when_false] = [when_true, when_false].map(|part| self.without_failure_placeholders(part));
+        match (self.is_failure_placeholder(&when_true), self.is_failure_placeholder(&when_false)) {
+            (true, _) => when_false,
+            (_, true) => when_true,
+            _ => merge(mask, &when_true, &when_false),
         }
     }
 
@@ -91,14 +77,7 @@ impl Propagation<'_> {
     /// only one path is taken.
     pub(super) fn unknown_value(&self, position: FlowPosition) -> Formula {
         let (value, unit) = (&self.goal.at_return, self.analysis.unit);
-        let new = || {
-            unit.unknowns.fresh_value(
-                "",
-                unit.unknowns.location_of(unit.flow.statements[position]),
-                value.type_(),
-                value.rank(),
-            )
-        };
+        let new = || unit.unknowns.fresh_like(value, unit.flow.statements[position]);
         self.unknown_placeholder.get_or_init(new).clone()
     }
 }
@@ -109,18 +88,10 @@ pub(super) fn known_choices(value: &Formula, unknown: &dyn Fn(&Formula) -> Formu
     if !value.has_unknown() {
         return value.clone();
     }
-    match value.kind() {
-        Kind::Call(name, arguments) if &**name == "merge" => match arguments.as_slice() {
-            [when_true, when_false, mask] if !mask.has_unknown() => {
-                merge(mask, &known_choices(when_true, unknown), &known_choices(when_false, unknown))
-            }
-            _ => unknown(value),
-        },
+    match value.as_merge() {
+        Some([when_true, when_false, mask]) if !mask.has_unknown() => {
+            merge(mask, &known_choices(when_true, unknown), &known_choices(when_false, unknown))
+        }
         _ => unknown(value),
     }
-}
-
-/// Returns whether a result of `known_choices` is a MERGE, and so is at least partly known.
-pub(super) fn is_partly_known(value: &Formula) -> bool {
-    matches!(value.kind(), Kind::Call(name, _) if &**name == "merge")
 }

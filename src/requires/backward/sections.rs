@@ -12,37 +12,32 @@ pub fn as_section(counter: &QuantifiedRange, body: &Formula) -> Option<Formula> 
         return None;
     }
     let result = section(counter, body)?;
-    let is_left = result.any_node(&mut |node| *node.kind() == Kind::BoundVariable(counter.id));
-    (result.rank() > 0 && !is_left).then_some(result)
+    let uses_counter = result.contains(&Formula::new(Kind::BoundVariable(counter.id)));
+    (result.rank() > 0 && !uses_counter).then_some(result)
 }
 
 /// Rewrites an elementwise expression in terms of sections. Returns `None` if it is not elementwise.
 fn section(counter: &QuantifiedRange, formula: &Formula) -> Option<Formula> {
     let bound = Formula::new(Kind::BoundVariable(counter.id));
-    if !formula.any_node(&mut |node| *node == bound) {
+    if !formula.contains(&bound) {
         return (formula.rank() == 0).then(|| formula.clone());
     }
     let recurse = |part: &Formula| section(counter, part);
     match formula.kind() {
         Kind::Element(array, subscripts) => {
-            let is_moving = |subscript: &&FormulaSubscript| {
-                let mut moves = false;
-                subscript.for_each_child(&mut |part| moves = moves || part.any_node(&mut |node| *node == bound));
-                moves
+            let varies = |&dimension: &usize| {
+                let mut varies = false;
+                subscripts[dimension].for_each_child(&mut |part| varies = varies || part.contains(&bound));
+                varies
             };
-            let varying_dimensions: Vec<usize> = subscripts
-                .iter()
-                .enumerate()
-                .filter(|(_, subscript)| is_moving(subscript))
-                .map(|(dimension, _)| dimension)
-                .collect();
-            let [dimension] = varying_dimensions.as_slice() else { return None };
-            if array.any_node(&mut |node| *node == bound) {
+            let mut varying = (0..subscripts.len()).filter(varies);
+            let (Some(dimension), None) = (varying.next(), varying.next()) else { return None };
+            if array.contains(&bound) {
                 return None;
             }
-            let FormulaSubscript::Index(index) = &subscripts[*dimension] else { return None };
+            let FormulaSubscript::Index(index) = &subscripts[dimension] else { return None };
             let mut new_subscripts = subscripts.clone();
-            new_subscripts[*dimension] = triplet(counter, &bound, array, *dimension, index)?;
+            new_subscripts[dimension] = triplet(counter, &bound, array, dimension, index)?;
             Some(element(array.clone(), new_subscripts))
         }
         Kind::Component(object, member) => Some(super::build::component(recurse(object)?, member.clone())),
@@ -60,10 +55,7 @@ fn section(counter: &QuantifiedRange, formula: &Formula) -> Option<Formula> {
             ("abs", [operand]) => Some(super::build::call(name, vec![recurse(operand)?])),
             _ => None,
         },
-        Kind::ForAll(inner, body) => {
-            let inner = as_section(inner, body)?;
-            section_of_mask(counter, &inner)
-        }
+        Kind::ForAll(inner, body) => section_of_mask(counter, &as_section(inner, body)?),
         Kind::Integer(_)
         | Kind::Real(_)
         | Kind::Logical(_)
@@ -82,7 +74,7 @@ fn section(counter: &QuantifiedRange, formula: &Formula) -> Option<Formula> {
 fn section_of_mask(counter: &QuantifiedRange, mask: &Formula) -> Option<Formula> {
     let bound = Formula::new(Kind::BoundVariable(counter.id));
     let Kind::Compare(relation, left, right) = mask.kind() else { return None };
-    if right.rank() != 0 || right.any_node(&mut |node| *node == bound) {
+    if right.rank() != 0 || right.contains(&bound) {
         return None;
     }
     let Kind::Element(array, subscripts) = left.kind() else { return None };
@@ -92,8 +84,7 @@ fn section_of_mask(counter: &QuantifiedRange, mask: &Formula) -> Option<Formula>
     let mut new_subscripts = subscripts.clone();
     new_subscripts[dimension] = triplet(counter, &bound, array, dimension, &bound)?;
     let left = element(array.clone(), new_subscripts);
-    let is_left = left.any_node(&mut |node| *node == bound);
-    (!is_left).then(|| Formula::new(Kind::Compare(*relation, left, right.clone())))
+    (!left.contains(&bound)).then(|| Formula::new(Kind::Compare(*relation, left, right.clone())))
 }
 
 /// Returns the triplet that covers all values of a subscript, if the subscript changes by 1 in each iteration.
@@ -101,7 +92,7 @@ fn triplet(
     counter: &QuantifiedRange,
     bound: &Formula,
     array: &Formula,
-    dimension_index: usize,
+    dimension: usize,
     index: &Formula,
 ) -> Option<FormulaSubscript> {
     let sum = Linear::new(index)?;
@@ -116,14 +107,11 @@ fn triplet(
     let (first, last) = (end(&counter.first), end(&counter.last));
     let is_extent = |formula: &Formula| {
         let Kind::Call(name, arguments) = formula.kind() else { return false };
-        &**name == "size"
-            && match arguments.as_slice() {
-                [argument] => argument == array && array.rank() == 1,
-                [argument, dimension] => {
-                    argument == array && dimension.as_integer() == i64::try_from(dimension_index + 1).ok()
-                }
-                _ => false,
-            }
+        match (&**name, arguments.as_slice()) {
+            ("size", [argument]) => argument == array && array.rank() == 1,
+            ("size", [argument, dim]) => argument == array && dim.as_integer() == i64::try_from(dimension + 1).ok(),
+            _ => false,
+        }
     };
     if first.as_integer() == Some(1) && is_extent(&last) {
         return Some(FormulaSubscript::Section(None, None, None));

@@ -26,7 +26,7 @@ const MAX_CALL_DEPTH: usize = 32;
 /// Returns the failure points of a unit.
 pub(super) fn failures(unit: &BackwardUnit<'_>, options: &FailureOptions) -> Failures {
     let mut failures = Failures::default();
-    let mut texts: Vec<Failure> = Vec::new();
+    let mut message_stops: Vec<Failure> = Vec::new();
     for position in unit.flow.statements.indices() {
         let id = unit.flow.statements[position];
         let statement = &unit.tree.statements[id];
@@ -36,9 +36,9 @@ pub(super) fn failures(unit: &BackwardUnit<'_>, options: &FailureOptions) -> Fai
         };
         let site = FailingStatement { unit, options, position, id, is_in_action };
         site.add_function_failures(&mut failures);
-        site.add_action_failures(action, &mut failures, &mut texts);
+        site.add_action_failures(action, &mut failures, &mut message_stops);
     }
-    for failure in texts {
+    for failure in message_stops {
         if options.is_stop_message_failure
             || failure.is_in_action
             || is_conditional_or_reporting(unit, &failures, failure.position)
@@ -66,15 +66,14 @@ fn is_conditional_or_reporting(unit: &BackwardUnit<'_>, failures: &Failures, pos
         if backward.may_leave_in_action(block, end) {
             return true;
         }
-        let is_passed = std::mem::replace(&mut visited_blocks[block.index()], true);
-        if is_passed || block == stop || !backward.may_pass(control.blocks[block].last) {
+        let was_visited = std::mem::replace(&mut visited_blocks[block.index()], true);
+        if was_visited || block == stop || !backward.may_pass(control.blocks[block].last) {
             continue;
         }
-        let mut next = control.successors(block).peekable();
-        if next.peek().is_none() {
+        if control.successors(block).next().is_none() {
             return true;
         }
-        pending.extend(next);
+        pending.extend(control.successors(block));
     }
     false
 }
@@ -120,19 +119,12 @@ struct FailingStatement<'u> {
 
 impl FailingStatement<'_> {
     fn failure(&self, condition: Formula, location: SourceLocation, message: Option<String>) -> Failure {
-        let (position, is_in_action) = (self.position, self.is_in_action);
-        Failure {
-            position,
-            is_in_action,
-            condition,
-            location,
-            message,
-            call_chain: Vec::new(),
-            has_ambiguous_callee: false,
-        }
+        let FailingStatement { position, is_in_action, .. } = *self;
+        let call_chain = Vec::new();
+        Failure { position, is_in_action, condition, location, message, call_chain, has_ambiguous_callee: false }
     }
 
-    fn add_action_failures(&self, statement: &Statement, failures: &mut Failures, texts: &mut Vec<Failure>) {
+    fn add_action_failures(&self, statement: &Statement, failures: &mut Failures, message_stops: &mut Vec<Failure>) {
         let location = || self.unit.unknowns.location(statement.span);
         if let StatementKind::Call { procedure } = &statement.kind {
             return self.add_call_failures(procedure, location(), failures);
@@ -143,7 +135,7 @@ impl FailingStatement<'_> {
         match code.as_ref().map(Formula::type_) {
             _ if *error => failures.add(certain_failure),
             Some(Type::Integer(_)) => self.add_exit_code_failure(code, certain_failure.location, failures),
-            Some(_) => texts.push(certain_failure),
+            Some(_) => message_stops.push(certain_failure),
             None => {
                 let report = StopReport::new(self.unit.tree, self.unit.flow.statements.as_raw_slice(), self.id);
                 if report.is_failure() {
@@ -179,9 +171,8 @@ impl FailingStatement<'_> {
             if contract.always_fails {
                 failures.add(self.failure(build::logical(false), location, message()));
             } else {
-                self.inherited_failures(callee, &location, &mut failures.too_deep_calls)
-                    .into_iter()
-                    .for_each(|failure| failures.add(failure));
+                let inherited = self.inherited_failures(callee, &location, &mut failures.too_deep_calls);
+                inherited.into_iter().for_each(|failure| failures.add(failure));
             }
             return;
         }
@@ -189,16 +180,13 @@ impl FailingStatement<'_> {
             Some(Termination::Abort) => failures.add(self.failure(build::logical(false), location, None)),
             Some(Termination::Exit) => {
                 let code = procedure.arguments().find_map(|argument| argument.expression());
-                self.add_exit_code_failure(
-                    code.map(|code| unit.lowering.expression(self.id, code)),
-                    location,
-                    failures,
-                );
+                let code = code.map(|code| unit.lowering.expression(self.id, code));
+                self.add_exit_code_failure(code, location, failures);
             }
             Some(Termination::LibraryAbort | Termination::ReplaceableHandler) => {
-                let is_one_of_several = unit.callees.has_namesakes(name);
+                let has_ambiguous_callee = unit.callees.has_namesakes(name);
                 let failure = self.failure(build::logical(false), location, message());
-                failures.add(Failure { has_ambiguous_callee: is_one_of_several, ..failure });
+                failures.add(Failure { has_ambiguous_callee, ..failure });
             }
             None => {}
         }
@@ -283,17 +271,17 @@ impl FailingStatement<'_> {
             let is_always_evaluated = is_always_evaluated(kind, span);
             let site = FailingStatement { is_in_action, ..*self };
             let always_fails = callee.contract.as_ref().is_some_and(|procedure| procedure.always_fails);
-            let mut callee_failures = if always_fails {
+            let callee_failures = if always_fails {
                 vec![site.failure(build::logical(false), location, None)]
             } else {
                 site.inherited_failures(callee, &location, &mut failures.too_deep_calls)
             };
-            for failure in &mut callee_failures {
+            for mut failure in callee_failures {
                 if !is_always_evaluated {
-                    failure.condition = any([unit.unknowns.fresh_logical(self.id), failure.condition.clone()]);
+                    failure.condition = any([unit.unknowns.fresh_logical(self.id), failure.condition]);
                 }
+                failures.add(failure);
             }
-            callee_failures.into_iter().for_each(|failure| failures.add(failure));
         }
     }
 }

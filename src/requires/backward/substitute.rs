@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use super::build::{arithmetic, call, component, element, merge, negative, signed_comparison};
-use super::connect::{all, any, equivalent, not};
-use super::formula::{Formula, FormulaSubscript, Kind, NamelistInput, QuantifiedRange};
+use super::connect::{all, any, equivalent, for_all, not};
+use super::formula::{Formula, FormulaSubscript, Kind, NamelistInput};
 
 /// Replaces the nodes for which `change` returns a value, without descending into the replacements. The other nodes are
 /// rebuilt, which simplifies them.
@@ -22,8 +22,8 @@ pub fn substitute(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<
         | Kind::Unknown(_)
         | Kind::BoundVariable(_) => formula.clone(),
         Kind::Input(input) => {
-            let before = recurse(&input.previous_value);
-            Formula::new(Kind::Input(Arc::new(NamelistInput { previous_value: before, ..(**input).clone() })))
+            let previous_value = recurse(&input.previous_value);
+            Formula::new(Kind::Input(Arc::new(NamelistInput { previous_value, ..(**input).clone() })))
         }
         Kind::Component(object, member) => {
             rebuild_if_changed(formula, object, recurse(object), |object| component(object, member.clone()))
@@ -55,19 +55,13 @@ pub fn substitute(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<
         }
         Kind::Arithmetic(operator, left, right) => {
             let (new_left, new_right) = (recurse(left), recurse(right));
-            if new_left.is_same_node(left) && new_right.is_same_node(right) {
-                formula.clone()
-            } else {
-                arithmetic(*operator, new_left, new_right)
-            }
+            let is_unchanged = new_left.is_same_node(left) && new_right.is_same_node(right);
+            if is_unchanged { formula.clone() } else { arithmetic(*operator, new_left, new_right) }
         }
         Kind::Compare(relation, left, right) => {
             let (new_left, new_right) = (recurse(left), recurse(right));
-            if new_left.is_same_node(left) && new_right.is_same_node(right) {
-                formula.clone()
-            } else {
-                signed_comparison(*relation, new_left, new_right)
-            }
+            let is_unchanged = new_left.is_same_node(left) && new_right.is_same_node(right);
+            if is_unchanged { formula.clone() } else { signed_comparison(*relation, new_left, new_right) }
         }
         Kind::Equivalent(left, right) => equivalent(&recurse(left), &recurse(right)),
         Kind::Negative(operand) => rebuild_if_changed(formula, operand, recurse(operand), negative),
@@ -81,11 +75,12 @@ pub fn substitute(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<
             }
         }
         Kind::ForAll(counter, body) => {
+            let counter_value = || Formula::new(Kind::BoundVariable(counter.id));
             let range = [recurse(&counter.first), recurse(&counter.last), recurse(&counter.step)];
             let new_body = recurse(body);
             let is_unchanged =
                 new_body.is_same_node(body) && are_same_nodes(&range, [&counter.first, &counter.last, &counter.step]);
-            if is_unchanged { formula.clone() } else { rebuild_quantifier(counter, range, new_body) }
+            if is_unchanged { formula.clone() } else { for_all(&counter_value(), &counter.name, range, &new_body) }
         }
     }
 }
@@ -95,18 +90,8 @@ pub(super) fn are_same_nodes<'f>(new_parts: &[Formula], parts: impl IntoIterator
     new_parts.iter().zip(parts).all(|(new_part, old_part)| new_part.is_same_node(old_part))
 }
 
-fn rebuild_if_changed(
-    formula: &Formula,
-    part: &Formula,
-    new_part: Formula,
-    make: impl FnOnce(Formula) -> Formula,
-) -> Formula {
-    if new_part.is_same_node(part) { formula.clone() } else { make(new_part) }
-}
-
-fn rebuild_quantifier(counter: &Arc<QuantifiedRange>, range: [Formula; 3], body: Formula) -> Formula {
-    let variable = Formula::new(Kind::BoundVariable(counter.id));
-    super::connect::for_all(&variable, &counter.name, range, &body)
+fn rebuild_if_changed(formula: &Formula, old: &Formula, new: Formula, build: impl Fn(Formula) -> Formula) -> Formula {
+    if new.is_same_node(old) { formula.clone() } else { build(new) }
 }
 
 impl FormulaSubscript {

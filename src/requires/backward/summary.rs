@@ -1,11 +1,13 @@
 //! Builds the summary of a unit from its failure points.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::names::{SymbolId, SymbolKind};
+use camfort_semantics::procedures::transferred_namelist;
 use camfort_source::limits;
+use camfort_syntax::visit::walk_references;
 use camfort_syntax::{StatementId, StatementKind, UnitKind};
 use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
@@ -22,7 +24,7 @@ use super::formula::{Formula, Kind, SourceLocation, Type, VariableRoot};
 use super::procedure::{NormalStop, ProcedureContract, Requirement, Undecided, UndecidedReason};
 use super::propagate::{BackwardAnalysis, Goal, Precondition};
 use super::reporting::{only_reports, only_stops, takes_message};
-use super::results::{is_partly_known, known_choices};
+use super::results::known_choices;
 use super::unit::{BackwardUnit, substitute_initial_values};
 
 /// The result of analysing one unit.
@@ -81,7 +83,7 @@ pub(super) fn summarise(
 ) -> UnitRequirements {
     let mut procedure = declared_contract(unit);
     let backward = BackwardAnalysis::new(unit, failures);
-    let recursed = backward.positions_reachable_from(recursive);
+    let after_recursion = backward.positions_reachable_from(recursive);
     procedure.always_fails = backward.always_fails();
     procedure.only_stops = only_stops(unit, failures);
     procedure.only_reports = only_reports(unit, &procedure);
@@ -99,18 +101,17 @@ pub(super) fn summarise(
         preconditions.push(condition.clone());
         let Some(mut condition) = condition else { continue };
         // A failure that earlier checks make impossible is not reported.
-        let is_exact = condition.first_unknown().is_none() && !limits::exceeds!(failures.all.len(), MAX_FAILURES);
+        let is_exact = !condition.has_unknown() && !limits::exceeds!(failures.all.len(), MAX_FAILURES);
         let is_dead = || {
             let goal = Goal { is_all_or_nothing: true, ..Goal::avoiding(failure).on_all_paths() };
             let strict = backward.entry_precondition(&goal).flatten();
-            strict.is_some_and(|strict| {
-                decider.is_unsatisfiable(&not(&substitute_initial_values(unit.lowering, &strict)))
-            })
+            let strict = strict.map(|strict| substitute_initial_values(unit.lowering, &strict));
+            strict.is_some_and(|strict| decider.is_unsatisfiable(&not(&strict)))
         };
         if condition.is_logical(true) || is_exact && is_dead() {
             continue;
         }
-        if recursed.contains(failure.position.index()) {
+        if after_recursion.contains(failure.position.index()) {
             condition = any([unit.unknowns.fresh_logical(unit.flow.statements[failure.position]), condition]);
         }
         for condition in split_known_from_unknown(condition) {
@@ -132,32 +133,23 @@ pub(super) fn summarise(
             }
         }
     }
+    let undecided = |location, reason| Undecided { location, message: None, call_chain: Vec::new(), reason };
     if !failures.all.is_empty() {
-        let call = |&position: &FlowPosition| unit.unknowns.location_of(unit.flow.statements[position]);
-        let calls = recursive.iter().map(call);
-        let undecided = |location| Undecided {
-            location,
-            message: None,
-            call_chain: Vec::new(),
-            reason: UndecidedReason::Recursive,
-        };
-        procedure.undecided.extend(calls.map(undecided));
+        let calls = recursive.iter().map(|&position| unit.unknowns.location_of(unit.flow.statements[position]));
+        procedure.undecided.extend(calls.map(|call| undecided(call, UndecidedReason::Recursive)));
     }
-    let too_deep =
-        |location| Undecided { location, message: None, call_chain: Vec::new(), reason: UndecidedReason::TooDeep };
-    procedure.undecided.extend(failures.too_deep_calls.iter().cloned().map(too_deep));
+    let too_deep_calls = failures.too_deep_calls.iter().cloned();
+    procedure.undecided.extend(too_deep_calls.map(|call| undecided(call, UndecidedReason::TooDeep)));
     set_returned_values(unit, &backward, &mut procedure);
     procedure.termination = unit_termination(unit, &backward, failures);
     let failing_calls = failing_calls(unit, &backward, failures, &preconditions, decider);
     // Another procedure of the name may be called, which returns.
-    let rests_on_one_of_several =
+    let has_ambiguous_failure =
         failures.all.iter().any(|failure| failure.has_ambiguous_callee && failure.condition.is_logical(false));
-    let certain_requirements = procedure.requirements.iter().filter(|requirement| !requirement.has_ambiguous_callee);
-    let exact: Vec<Formula> = certain_requirements
-        .map(|requirement| requirement.condition.clone())
-        .filter(|condition| condition.first_unknown().is_none())
-        .collect();
-    let never_returns = (procedure.always_fails && !rests_on_one_of_several)
+    let certain = procedure.requirements.iter().filter(|requirement| !requirement.has_ambiguous_callee);
+    let conditions = certain.map(|requirement| &requirement.condition);
+    let exact: Vec<Formula> = conditions.filter(|condition| !condition.has_unknown()).cloned().collect();
+    let never_returns = (procedure.always_fails && !has_ambiguous_failure)
         || (!exact.is_empty() && decider.is_unsatisfiable(&all(exact)));
     UnitRequirements { contract: Arc::new(procedure), failing_calls, never_returns }
 }
@@ -205,8 +197,13 @@ impl Requirement {
 /// Splits a condition into a fully known part and a part that contains unknown values, if it has both.
 fn split_known_from_unknown(condition: Formula) -> Vec<Formula> {
     let Kind::All(parts) = condition.kind() else { return vec![condition] };
-    let (in_part, known_parts): (Vec<Formula>, Vec<Formula>) = parts.iter().cloned().partition(Formula::has_unknown);
-    if in_part.is_empty() || known_parts.is_empty() { vec![condition] } else { vec![all(known_parts), all(in_part)] }
+    let (unknown_parts, known_parts): (Vec<Formula>, Vec<Formula>) =
+        parts.iter().cloned().partition(Formula::has_unknown);
+    if unknown_parts.is_empty() || known_parts.is_empty() {
+        vec![condition]
+    } else {
+        vec![all(known_parts), all(unknown_parts)]
+    }
 }
 
 /// Returns the calls whose requirements are certainly violated whenever they are reached. `preconditions` has the
@@ -228,8 +225,7 @@ fn failing_calls(
         let group_preconditions = &preconditions[start..start + group.len()];
         start += group.len();
         let first = &group[0];
-        let is_certain =
-            |precondition: &&Formula| precondition.first_unknown().is_none() && !precondition.is_logical(true);
+        let is_certain = |precondition: &&Formula| !precondition.has_unknown() && !precondition.is_logical(true);
         let certain_failures =
             group_preconditions.iter().zip(group).filter(|(_, failure)| !failure.has_ambiguous_callee);
         let precondition =
@@ -241,7 +237,7 @@ fn failing_calls(
         let Some(Some(unreached)) = backward.entry_precondition(&unreachability_goal.on_all_paths()) else { continue };
         let unreached = substitute_initial_values(unit.lowering, &unreached);
         let path_condition = not(&unreached);
-        if unreached.first_unknown().is_none()
+        if !unreached.has_unknown()
             && decider.is_satisfiable(&path_condition)
             && decider.is_unsatisfiable(&all([precondition, path_condition.clone()]))
         {
@@ -266,21 +262,13 @@ fn failing_calls(
 }
 
 /// Returns the condition under which a unit ends the program normally.
-pub(super) fn unit_termination(
-    unit: &BackwardUnit<'_>,
-    backward: &BackwardAnalysis<'_>,
-    failures: &Failures,
-) -> NormalStop {
+fn unit_termination(unit: &BackwardUnit<'_>, backward: &BackwardAnalysis<'_>, failures: &Failures) -> NormalStop {
     let mut conditions = Vec::new();
     for end in &failures.normal_ends {
-        let question = Goal::for_condition(end.position, end.is_in_action, end.continues_if.clone()).on_all_paths();
-        match backward.entry_precondition(&question) {
-            None => return NormalStop::Possible,
-            Some(None) => {}
-            Some(Some(condition)) => {
-                conditions.push(rewrite_character_codes(&substitute_initial_values(unit.lowering, &condition)))
-            }
-        }
+        let goal = Goal::for_condition(end.position, end.is_in_action, end.continues_if.clone()).on_all_paths();
+        let Some(precondition) = backward.entry_precondition(&goal) else { return NormalStop::Possible };
+        let Some(condition) = precondition else { continue };
+        conditions.push(rewrite_character_codes(&substitute_initial_values(unit.lowering, &condition)));
     }
     let condition = all(conditions);
     if condition.is_logical(true) {
@@ -300,24 +288,19 @@ fn set_returned_values(unit: &BackwardUnit<'_>, backward: &BackwardAnalysis<'_>,
     }
     let Some(&first) = unit.flow.statements.first() else { return };
     let value_at_return = |value: &Formula| {
-        let returned_value = backward.entry_precondition(&Goal::for_value(value.clone())).flatten()?;
+        let returned = backward.entry_precondition(&Goal::for_value(value.clone())).flatten()?;
         let unknown = unit.unknowns.replacement_for(value, first);
-        let returned_value =
-            known_choices(&substitute_initial_values(unit.lowering, &returned_value), &|_| unknown.clone());
-        (returned_value.first_unknown().is_none() || is_partly_known(&returned_value))
-            .then_some(returned_value)
-            .filter(|returned_value| !limits::exceeds!(returned_value.size(), MAX_VALUE))
+        let returned = known_choices(&substitute_initial_values(unit.lowering, &returned), &|_| unknown.clone());
+        // A MERGE from `known_choices` is at least partly known.
+        let is_useful = !returned.has_unknown() || returned.as_merge().is_some();
+        (is_useful && !limits::exceeds!(returned.size(), MAX_VALUE)).then_some(returned)
     };
     if let Some(result) = function_result(unit) {
         procedure.result = value_at_return(&result);
     }
-    let mut values: BTreeMap<Formula, Formula> = BTreeMap::new();
-    for value in output_variables(unit, procedure).into_iter().take(MAX_RETURNED_VALUES) {
-        if let Some(returned_value) = value_at_return(&value) {
-            values.insert(value, returned_value);
-        }
-    }
-    procedure.returned_values = values;
+    let outputs = output_variables(unit, procedure).into_iter().take(MAX_RETURNED_VALUES);
+    procedure.returned_values =
+        outputs.filter_map(|output| value_at_return(&output).map(|value| (output, value))).collect();
 }
 
 fn function_result(unit: &BackwardUnit<'_>) -> Option<Formula> {
@@ -343,38 +326,30 @@ fn output_variables(unit: &BackwardUnit<'_>, procedure: &ProcedureContract) -> V
     };
     let mut seen_symbols: FxHashSet<SymbolId> = FxHashSet::default();
     for &id in &unit.flow.statements {
-        camfort_syntax::visit::walk_references(
-            &unit.tree.names,
-            &unit.tree.statements[id].kind,
-            &mut |reference, _| {
-                let has_lists = reference.parts.iter().any(|part| !part.lists.is_empty());
-                let mut is_new = || match reference.as_name().and_then(|name| unit.resolved.symbol_at(id, name.name)) {
-                    Some(symbol) => seen_symbols.insert(symbol),
-                    None => true,
-                };
-                if has_lists || !is_new() {
-                    return;
-                }
-                let Some(value) = unit.lowering.reference(id, reference) else { return };
-                let is_intrinsic_scalar = value.rank() == 0 && value.type_() != Type::Other;
-                let is_named_constant = matches!(value.kind(), Kind::Value(variable)
-                if unit.variables.symbol_of(&variable.root).is_some_and(|symbol| {
-                    matches!(unit.resolved.symbol(symbol).kind, SymbolKind::Parameter(_))
-                }));
-                if is_intrinsic_scalar
-                    && !is_named_constant
-                    && root_variable(&value).is_some_and(|root| is_output(&root))
-                {
-                    outputs.insert(value);
-                }
-            },
-        );
+        walk_references(&unit.tree.names, &unit.tree.statements[id].kind, &mut |reference, _| {
+            let has_lists = reference.parts.iter().any(|part| !part.lists.is_empty());
+            let mut is_new = || match reference.as_name().and_then(|name| unit.resolved.symbol_at(id, name.name)) {
+                Some(symbol) => seen_symbols.insert(symbol),
+                None => true,
+            };
+            if has_lists || !is_new() {
+                return;
+            }
+            let Some(value) = unit.lowering.reference(id, reference) else { return };
+            let is_intrinsic_scalar = value.rank() == 0 && value.type_() != Type::Other;
+            let is_named_constant = matches!(value.kind(), Kind::Value(variable)
+            if unit.variables.symbol_of(&variable.root).is_some_and(|symbol| {
+                matches!(unit.resolved.symbol(symbol).kind, SymbolKind::Parameter(_))
+            }));
+            if is_intrinsic_scalar && !is_named_constant && root_variable(&value).is_some_and(|root| is_output(&root)) {
+                outputs.insert(value);
+            }
+        });
     }
     // Include the variables that a namelist assigns, even arrays.
     for &id in &unit.flow.statements {
         let StatementKind::InputOutput(transfer) = &unit.tree.statements[id].kind else { continue };
-        if let Some(group) = camfort_semantics::procedures::transferred_namelist(unit.tree, unit.resolved, id, transfer)
-        {
+        if let Some(group) = transferred_namelist(unit.tree, unit.resolved, id, transfer) {
             let variables = unit.variables.namelist_values(id, group).into_iter();
             outputs.extend(variables.filter(|value| root_variable(value).is_some_and(|root| is_output(&root))));
         }

@@ -1,8 +1,13 @@
 //! Prints expressions as Fortran text.
 
+use std::path::Path;
+use std::sync::Arc;
+
 use camfort_syntax::print::BindingStrength;
 
-use super::formula::{Formula, FormulaOperator, FormulaSubscript, Kind, QuantifiedRange, Real};
+use super::formula::{
+    Formula, FormulaOperator, FormulaSubscript, Kind, QuantifiedRange, Real, SourceLocation, Type, Unknown,
+};
 use super::relation::SignedRelation;
 use super::sections::as_section;
 
@@ -68,9 +73,9 @@ fn joined(parts: &[Formula], operator: &str, level: BindingStrength) -> String {
 
 /// Prints a disjunction. Its conjunctions are parenthesised for readability.
 fn disjunction(parts: &[Formula]) -> String {
-    let write = |part: &Formula| {
-        let is_conjunction = matches!(part.kind(), Kind::All(_));
-        if is_conjunction { format!("({})", text(part)) } else { operand_text(part, BindingStrength::Or) }
+    let write = |part: &Formula| match part.kind() {
+        Kind::All(_) => format!("({})", text(part)),
+        _ => operand_text(part, BindingStrength::Or),
     };
     parts.iter().map(write).collect::<Vec<_>>().join(" .or. ")
 }
@@ -105,12 +110,8 @@ fn arithmetic(operator: FormulaOperator, left: &Formula, right: &Formula) -> (St
 }
 
 fn comparison(relation: SignedRelation, left: &Formula, right: &Formula) -> String {
-    let sign = relation.without_nan().symbol();
-    format!(
-        "{} {sign} {}",
-        operand_text(left, BindingStrength::Concatenation),
-        operand_text(right, BindingStrength::Concatenation)
-    )
+    let [left, right] = [left, right].map(|side| operand_text(side, BindingStrength::Concatenation));
+    format!("{left} {} {right}", relation.without_nan().symbol())
 }
 
 /// Formats a real number as a literal of its kind.
@@ -135,17 +136,9 @@ fn for_all(counter: &QuantifiedRange, body: &Formula) -> String {
     if let Some(section) = as_section(counter, body) {
         return format!("all({})", text(&section));
     }
-    let name = Formula::new(Kind::Unknown(std::sync::Arc::new(super::formula::Unknown {
-        id: 0,
-        display_name: counter.name.clone(),
-        location: super::formula::SourceLocation {
-            file: std::sync::Arc::from(std::path::Path::new("")),
-            line: 0,
-            column: 0,
-        },
-        type_: super::formula::Type::Integer(4),
-        rank: 0,
-    })));
+    let location = SourceLocation { file: Arc::from(Path::new("")), line: 0, column: 0 };
+    let name = Unknown { id: 0, display_name: counter.name.clone(), location, type_: Type::Integer(4), rank: 0 };
+    let name = Formula::new(Kind::Unknown(Arc::new(name)));
     let bound = Formula::new(Kind::BoundVariable(counter.id));
     let body = super::substitute::replace(body, &bound, &name);
     let step = if counter.step.as_integer() == Some(1) { String::new() } else { format!(", {}", text(&counter.step)) };

@@ -18,14 +18,11 @@ impl Propagation<'_> {
     /// Returns the precondition on entry to a loop.
     pub(super) fn entering_loop(&mut self, header: BlockId) -> Precondition {
         let Some(blocks) = self.analysis.loops.blocks(header).cloned() else { return self.block_precondition(header) };
-        let is_inside = match &self.goal.target {
-            Some((position, ..)) => blocks.contains(self.analysis.unit.flow.control.block_of[*position].index()),
-            None => false,
-        };
         if !self.blocks_reaching_goal.contains(header.index()) {
             return self.block_precondition(header);
         }
-        if is_inside {
+        let block_of = &self.analysis.unit.flow.control.block_of;
+        if self.goal.target.as_ref().is_some_and(|(position, ..)| blocks.contains(block_of[*position].index())) {
             self.precondition_for_target_inside(header, &blocks)
         } else {
             self.precondition_for_target_after(header, &blocks)
@@ -61,65 +58,56 @@ impl Propagation<'_> {
     }
 
     fn find_early_exit(&self, header: BlockId, blocks: &FixedBitSet) -> Option<FlowPosition> {
-        let unit = self.analysis.unit;
-        let control = &unit.flow.control;
+        let control = &self.analysis.unit.flow.control;
         for block in blocks.ones().map(BlockId::new) {
-            let last = control.blocks[block].last;
-            let leaves = block != header
-                && control
-                    .successors(block)
-                    .any(|next| !blocks.contains(next.index()) && !self.analysis.failing_blocks.contains(next.index()));
-            let ends =
-                control.successors(block).next().is_none() && !self.analysis.failing_blocks.contains(block.index());
-            if leaves || ends {
-                return Some(last);
-            }
-            if self.analysis.may_leave_in_action(block, last + 1) {
-                return Some(last);
+            let is_exit =
+                |next: BlockId| !blocks.contains(next.index()) && !self.analysis.failing_blocks.contains(next.index());
+            let leaves = block != header && control.successors(block).any(is_exit);
+            if leaves || self.may_leave_unit(block) {
+                return Some(control.blocks[block].last);
             }
         }
         None
     }
 
+    /// Returns whether the unit may return or stop in a block without failing.
+    fn may_leave_unit(&self, block: BlockId) -> bool {
+        let control = &self.analysis.unit.flow.control;
+        control.successors(block).next().is_none() && !self.analysis.failing_blocks.contains(block.index())
+            || self.analysis.may_leave_in_action(block, control.blocks[block].last + 1)
+    }
+
     /// Returns the precondition on entry to a loop, when the target statement is inside the loop.
     fn precondition_for_target_inside(&mut self, header: BlockId, blocks: &FixedBitSet) -> Precondition {
         let unit = self.analysis.unit;
-        let Some(counting) = CountedLoop::new(unit.lowering, header) else {
+        let Some(counted_loop) = CountedLoop::new(unit.lowering, header) else {
             return self.fixed_point_precondition(header, blocks);
         };
         let block = unit.flow.control.blocks[header];
         let body = unit.flow.control.block_of[block.last + 1];
-        let precondition = self.edge_precondition(header, body)?;
-        let counter = root_variable(&counting.variable);
+        let mut precondition = self.edge_precondition(header, body)?;
+        let counter = root_variable(&counted_loop.variable);
         let all_changed = self.analysis.loop_changes(header, blocks);
-        let mut precondition = precondition;
         for root in self.changed_variables(header, blocks, &precondition) {
             if Some(&root) == counter.as_ref() {
                 continue;
             }
-            precondition = match self.value_at_iteration(header, &counting, &root, &all_changed.roots) {
+            let count = counted_loop.previous_iterations();
+            let value = count.and_then(|count| self.value_after_iterations(header, &root, &all_changed.roots, count));
+            precondition = match value {
                 Some(value) => substitute_variable(&precondition, &root, &mut |_| Some(value.clone())),
-                None => unit.unknowns.forget(&precondition, &root, counting.statement),
+                None => unit.unknowns.forget(&precondition, &root, counted_loop.statement),
             };
         }
-        let mut precondition = for_all(&counting.variable, &counting.name, counting.range.clone(), &precondition);
+        let mut precondition =
+            for_all(&counted_loop.variable, &counted_loop.name, counted_loop.range.clone(), &precondition);
         if let Some(position) = self.early_exit(header, blocks) {
             precondition = any([unit.unknowns.fresh_logical(unit.flow.statements[position]), precondition]);
         }
         Some(precondition)
     }
 
-    /// Returns the value of a scalar at the start of an iteration, in terms of the loop counter.
-    fn value_at_iteration(
-        &self,
-        header: BlockId,
-        counting: &CountedLoop,
-        root: &VariableRoot,
-        changed: &[VariableRoot],
-    ) -> Option<Formula> {
-        self.value_after_iterations(header, root, changed, counting.previous_iterations()?)
-    }
-
+    /// Returns the value of a scalar after `count` iterations of a loop.
     fn value_after_iterations(
         &self,
         header: BlockId,
@@ -154,12 +142,7 @@ impl Propagation<'_> {
         let forgotten =
             unit.unknowns.forget_all(&precondition, &self.changed_variables(header, blocks, &precondition), last);
         if self.goal.target.is_none() {
-            return Some(unit.unknowns.fresh_value(
-                "",
-                unit.unknowns.location_of(last),
-                precondition.type_(),
-                precondition.rank(),
-            ));
+            return Some(unit.unknowns.fresh_like(&precondition, last));
         }
         Some(any([unit.unknowns.fresh_logical(last), forgotten]))
     }
@@ -168,32 +151,30 @@ impl Propagation<'_> {
     fn precondition_for_target_after(&mut self, header: BlockId, blocks: &FixedBitSet) -> Precondition {
         let unit = self.analysis.unit;
         let control = &unit.flow.control;
-        let counting = CountedLoop::new(unit.lowering, header);
+        let counted_loop = CountedLoop::new(unit.lowering, header);
         let statement = unit.flow.statements[control.blocks[header].last];
-        let mut needs: Vec<(Formula, Precondition)> = Vec::new();
+        let mut paths: Vec<(Formula, Precondition)> = Vec::new();
         let mut leaves_early = false;
         for block in blocks.ones().map(BlockId::new) {
             let exits: Vec<BlockId> = control.successors(block).filter(|next| !blocks.contains(next.index())).collect();
             for next in exits {
                 let precondition = self.edge_precondition(block, next);
                 leaves_early |= block != header && precondition.is_some();
-                needs.push((unit.unknowns.fresh_logical(statement), precondition));
+                paths.push((unit.unknowns.fresh_logical(statement), precondition));
             }
-            let ends =
-                control.successors(block).next().is_none() && !self.analysis.failing_blocks.contains(block.index());
-            if ends || self.analysis.may_leave_in_action(block, control.blocks[block].last + 1) {
+            if self.may_leave_unit(block) {
                 leaves_early = true;
-                needs.push((unit.unknowns.fresh_logical(statement), Some(self.goal.at_return.clone())));
+                paths.push((unit.unknowns.fresh_logical(statement), Some(self.goal.at_return.clone())));
             }
         }
-        let mut precondition = combine_paths(needs)?;
+        let mut precondition = combine_paths(paths)?;
         let all_changed = self.analysis.loop_changes(header, blocks);
         for root in self.changed_variables(header, blocks, &precondition) {
-            let value = counting.as_ref().filter(|_| !leaves_early).and_then(|counting| {
-                if root_variable(&counting.variable).as_ref() == Some(&root) {
-                    return counting.value_after();
+            let value = counted_loop.as_ref().filter(|_| !leaves_early).and_then(|counted_loop| {
+                if root_variable(&counted_loop.variable).as_ref() == Some(&root) {
+                    return counted_loop.value_after();
                 }
-                self.value_after_iterations(header, &root, &all_changed.roots, counting.iterations()?)
+                self.value_after_iterations(header, &root, &all_changed.roots, counted_loop.iterations()?)
             });
             precondition = match value {
                 Some(value) => substitute_variable(&precondition, &root, &mut |_| Some(value.clone())),

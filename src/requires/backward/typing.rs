@@ -24,13 +24,9 @@ pub(super) fn type_and_rank(kind: &Kind) -> (Type, u8) {
             let rank = left.rank().max(right.rank());
             let type_ = match operator {
                 FormulaOperator::Concatenate => Type::Character(None),
-                FormulaOperator::Power => left.type_(),
-                FormulaOperator::Add
-                | FormulaOperator::Subtract
-                | FormulaOperator::Multiply
-                | FormulaOperator::Divide => promoted_type(left.type_(), right.type_()),
+                _ => promoted_type(left.type_(), right.type_()),
             };
-            (if *operator == FormulaOperator::Power { promoted_type(type_, right.type_()) } else { type_ }, rank)
+            (type_, rank)
         }
         Kind::Negative(operand) => (operand.type_(), operand.rank()),
         Kind::Not(operand) => (Type::Logical, operand.rank()),
@@ -40,18 +36,13 @@ pub(super) fn type_and_rank(kind: &Kind) -> (Type, u8) {
 }
 
 fn rank_of_element(array: &Formula, subscripts: &[FormulaSubscript]) -> u8 {
-    let subscript_rank: u8 = subscripts
-        .iter()
-        .map(|subscript| match subscript {
-            FormulaSubscript::Index(index) => index.rank(),
-            FormulaSubscript::Section(..) => 1,
-        })
-        .sum();
-    // In `a%b(i)`, the object `a` may be an array too.
-    let object_rank = match array.kind() {
-        Kind::Component(object, _) => object.rank(),
-        _ => 0,
+    let rank = |subscript: &FormulaSubscript| match subscript {
+        FormulaSubscript::Index(index) => index.rank(),
+        FormulaSubscript::Section(..) => 1,
     };
+    let subscript_rank: u8 = subscripts.iter().map(rank).sum();
+    // In `a%b(i)`, the object `a` may be an array too.
+    let object_rank = if let Kind::Component(object, _) = array.kind() { object.rank() } else { 0 };
     subscript_rank.saturating_add(object_rank)
 }
 

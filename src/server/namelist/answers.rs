@@ -4,8 +4,8 @@ use camfort_diagnostics::paths;
 use camfort_inputs::namelists::{Catalogue, CodeRange, GroupMember, NamelistGroup};
 use camfort_project::workspace::Files;
 use gen_lsp_types::{
-    CompletionItem, CompletionItemKind, CompletionItemTextEdit, Contents, Documentation, Hover,
-    Location as PlaceOfFile, MarkupContent, MarkupKind, Position, Range, TextEdit,
+    CompletionItem, CompletionItemKind, CompletionItemTextEdit, Contents, Documentation, Hover, Location,
+    MarkupContent, MarkupKind, Position, Range, TextEdit,
 };
 use rustc_hash::FxHashSet;
 
@@ -53,7 +53,7 @@ impl<'d> NamelistDocument<'d> {
 
     /// Returns the declarations of the name at a position. For a variable without a declaration, returns the
     /// declaration of its group.
-    pub(crate) fn declarations(&self, position: Position, files: &Files) -> Vec<PlaceOfFile> {
+    pub(crate) fn declarations(&self, position: Position, files: &Files) -> Vec<Location> {
         let Some((_, path)) = self.name_at(position) else { return Vec::new() };
         let mut locations = Vec::new();
         for group in self.groups(&path) {
@@ -140,9 +140,9 @@ fn markdown(value: String) -> MarkupContent {
 }
 
 /// Converts a range of a source file for the protocol. Returns `None` if the file cannot be read.
-fn protocol_location(range: &CodeRange, files: &Files) -> Option<PlaceOfFile> {
+fn protocol_location(range: &CodeRange, files: &Files) -> Option<Location> {
     let location = range.location();
     let bytes = files.read(&location.path).ok()?;
     let range = PositionMap::new(&String::from_utf8_lossy(&bytes)).range(&location);
-    Some(PlaceOfFile { uri: paths::uri(&location.path).into(), range })
+    Some(Location { uri: paths::uri(&location.path).into(), range })
 }

@@ -12,15 +12,15 @@ use crate::Study;
 const SHAPES_IN_SUMMARY: usize = 5;
 
 /// Renders survey results as text, either in full or as a summary.
-pub fn render(study: &Study, extent: LevelOfDetail) -> String {
+pub fn render(study: &Study, detail: LevelOfDetail) -> String {
     let parts = report_sections(study);
-    if extent == LevelOfDetail::Summary {
+    if detail == LevelOfDetail::Summary {
         return parts.iter().map(|(name, tables)| summary(name, tables)).collect::<Vec<_>>().join("\n");
     }
     let mut text = sizes_text(&parts) + "\n" + &hypotheses_text(&parts);
     for (name, part) in &parts {
         let is_total = *name == TOTAL || parts.len() == 1;
-        if extent != LevelOfDetail::PerPackage && !is_total {
+        if detail != LevelOfDetail::PerPackage && !is_total {
             continue;
         }
         if parts.len() > 1 {
@@ -115,9 +115,9 @@ impl TextGrid {
         TextGrid { rows: vec![columns.iter().map(|&column| column.to_owned()).collect()] }
     }
 
-    /// Formats the grid. The first `to_the_left` columns are left-aligned, as is a last column without a heading. The
-    /// others are right-aligned.
-    fn text(&self, to_the_left: usize) -> String {
+    /// Formats the grid. The first `left_aligned` columns are left-aligned, as is a last column without a heading.
+    /// The others are right-aligned.
+    fn text(&self, left_aligned: usize) -> String {
         let heading = &self.rows[0];
         let width_of = |column: usize| self.rows.iter().map(|row| row[column].chars().count()).max().unwrap_or(0);
         let widths: Vec<usize> = (0..heading.len()).map(width_of).collect();
@@ -125,7 +125,7 @@ impl TextGrid {
         for row in &self.rows {
             let mut line = String::from(" ");
             for (column, (cell, &width)) in row.iter().zip(&widths).enumerate() {
-                let _ = match column < to_the_left || heading[column].is_empty() {
+                let _ = match column < left_aligned || heading[column].is_empty() {
                     true => write!(line, " {cell:<width$} "),
                     false => write!(line, " {cell:>width$} "),
                 };

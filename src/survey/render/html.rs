@@ -31,10 +31,8 @@ pub fn render(study: &Study, heading: &Heading, occurrences: Option<&FirstOccurr
     let is_total = |name: &str| parts.len() == 1 || name == TOTAL;
     let mut page = Page::default();
     let packages: Vec<Value> = parts.iter().map(|(name, tables)| package_view(name, tables)).collect();
-    let mut views: Vec<Value> = Vec::new();
-    let total_views =
-        parts.iter().filter(|(name, _)| is_total(name)).map(|(name, tables)| page.section_view(name, tables, true));
-    views.extend(total_views.collect::<Vec<_>>());
+    let total_parts = parts.iter().filter(|(name, _)| is_total(name));
+    let mut views: Vec<Value> = total_parts.map(|(name, tables)| page.section_view(name, tables, true)).collect();
     if study.packages.len() > 1 {
         views.push(page.section_view("each package alike", &StudyTables::new(&study.mean()), false));
     }
@@ -156,10 +154,8 @@ impl Page {
     /// Returns the number that identifies a table row on the page. The row that combines the rare stencils gets a
     /// separate number for each package and for the total.
     fn row_number(&mut self, table: &'static str, part: &str, row: &TableRow) -> usize {
-        match row.is_rest {
-            true => self.intern_row(table, vec![format!("{RARE_SHAPES_LABEL} ({part})")]),
-            false => self.intern_row(table, row.keys.clone()),
-        }
+        let keys = if row.is_rest { vec![format!("{RARE_SHAPES_LABEL} ({part})")] } else { row.keys.clone() };
+        self.intern_row(table, keys)
     }
 
     fn intern_row(&mut self, table: &'static str, keys: Vec<String>) -> usize {

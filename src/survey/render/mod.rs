@@ -41,12 +41,12 @@ impl SurveyFormat {
 pub fn render(
     study: &Study,
     format: SurveyFormat,
-    extent: LevelOfDetail,
+    detail: LevelOfDetail,
     heading: &Heading,
     occurrences: Option<&FirstOccurrences>,
 ) -> String {
     match format {
-        SurveyFormat::Full => full::render(study, extent),
+        SurveyFormat::Full => full::render(study, detail),
         SurveyFormat::Json => json::render(study),
         SurveyFormat::Csv => csv::render(study),
         SurveyFormat::Html => html::render(study, heading, occurrences),

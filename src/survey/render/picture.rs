@@ -13,13 +13,8 @@ pub(super) fn picture(shape: &str) -> Option<Picture> {
         return None;
     }
     // Higher dimensions need not be drawn if all their offsets are 0.
-    let dimensions: Vec<usize> = match rank {
-        0..=3 => (0..rank).collect(),
-        _ => (0..rank)
-            .filter(|&dimension| points.iter().any(|point| point[dimension].is_some_and(|offset| offset != 0)))
-            .collect(),
-    };
-    let mut dimensions = dimensions;
+    let has_offset = |dimension: usize| points.iter().any(|point| point[dimension].is_some_and(|offset| offset != 0));
+    let mut dimensions: Vec<usize> = (0..rank).filter(|&dimension| rank <= 3 || has_offset(dimension)).collect();
     if dimensions.is_empty() {
         dimensions.push(0);
     }
@@ -27,10 +22,8 @@ pub(super) fn picture(shape: &str) -> Option<Picture> {
         return None;
     }
     let projected = points.iter().map(|point| dimensions.iter().map(|&dimension| point[dimension]).collect()).collect();
-    Some(
-        StencilGrid { points: projected, axes: dimensions.into_iter().map(axis_name).collect(), marked_offset: None }
-            .picture(),
-    )
+    let axes = dimensions.into_iter().map(axis_name).collect();
+    Some(StencilGrid { points: projected, axes, marked_offset: None }.picture())
 }
 
 /// Returns the label of a picture's axis: `i` for dimension 0, `j` for dimension 1, and so on.

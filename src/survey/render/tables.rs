@@ -164,13 +164,8 @@ impl StudyTables {
         tables.push(shape_table(counts));
         tables.push(outcome_table(counts));
         tables.extend(specification_tables(counts));
-        StudyTables {
-            sizes: counts.sizes,
-            assignments: counts.assignments,
-            computations,
-            hypotheses: hypotheses.collect(),
-            tables,
-        }
+        let Counts { sizes, assignments, .. } = *counts;
+        StudyTables { sizes, assignments, computations, hypotheses: hypotheses.collect(), tables }
     }
 
     /// Returns the number of computations that have a specification.
@@ -215,8 +210,8 @@ fn rows<T, const N: usize>(
     keyed.into_iter().map(row).collect()
 }
 
-/// Builds one table row for each value that `number` returns for the histogram's items. All values from `maximum` upward
-/// share one row.
+/// Builds one table row for each value that `number` returns for the histogram's items. All values from `maximum`
+/// upward share one row.
 fn numeric_rows<T>(histogram: &Histogram<T>, maximum: u32, number: impl Fn(&T) -> u32) -> Vec<TableRow> {
     let counts = grouped(histogram, |item| number(item).min(maximum));
     let label = |number: u32| if number == maximum { format!("{number} or more") } else { number.to_string() };
@@ -351,6 +346,7 @@ fn numeric_tables(counts: &Counts) -> [Table; 4] {
     let number_table = |id, title, total_kind, column, histogram: &Histogram<u32>, maximum| {
         table(id, title, total_kind, &[column], numeric_rows(histogram, maximum, |&number| number))
     };
+    let Counts { dimensionality, subscripts, arrays, flow_lengths, .. } = counts;
     let (flow_title, flow_column) = ("Other assignments whose values an assignment uses", "assignments before it");
     [
         number_table(
@@ -358,26 +354,12 @@ fn numeric_tables(counts: &Counts) -> [Table; 4] {
             "Dimensions of the array",
             Computations,
             "dimensions",
-            &counts.dimensionality,
+            dimensionality,
             MAX_DIMENSIONS,
         ),
-        number_table(
-            "subscripts",
-            "References to the array",
-            Computations,
-            "references",
-            &counts.subscripts,
-            MAX_SUBSCRIPTS,
-        ),
-        number_table(
-            "arrays",
-            "Arrays whose values an assignment uses",
-            Assignments,
-            "arrays",
-            &counts.arrays,
-            MAX_ARRAYS,
-        ),
-        number_table("flow-lengths", flow_title, Assignments, flow_column, &counts.flow_lengths, MAX_FLOW_LENGTH),
+        number_table("subscripts", "References to the array", Computations, "references", subscripts, MAX_SUBSCRIPTS),
+        number_table("arrays", "Arrays whose values an assignment uses", Assignments, "arrays", arrays, MAX_ARRAYS),
+        number_table("flow-lengths", flow_title, Assignments, flow_column, flow_lengths, MAX_FLOW_LENGTH),
     ]
 }
 

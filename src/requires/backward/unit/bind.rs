@@ -66,11 +66,8 @@ impl<'c> ArgumentAssociation<'c> {
 
     /// Returns the dummy arguments that are present, with their actual arguments.
     fn associations(&self) -> impl Iterator<Item = (&CalleeDummy, &Formula)> {
-        self.contract
-            .dummies
-            .iter()
-            .zip(&self.actual_arguments)
-            .filter_map(|(dummy, actual)| Some((dummy, actual.as_ref()?)))
+        let pairs = self.contract.dummies.iter().zip(&self.actual_arguments);
+        pairs.filter_map(|(dummy, actual)| Some((dummy, actual.as_ref()?)))
     }
 
     /// Returns whether the procedure is called once for each element of an array argument.
@@ -85,12 +82,9 @@ impl<'c> ArgumentAssociation<'c> {
 
     /// Returns the positions of the dummy arguments to which a variable, or a part of it, is passed.
     pub(crate) fn dummies_of<'b>(&'b self, root: &'b VariableRoot) -> impl Iterator<Item = usize> + 'b {
-        let is_of = move |actual: &Formula| root_variable(actual).is_some_and(|actual_root| actual_root == *root);
-        self.actual_arguments
-            .iter()
-            .enumerate()
-            .filter(move |(_, actual)| actual.as_ref().is_some_and(is_of))
-            .map(|(position, _)| position)
+        let is_passed =
+            move |&position: &usize| self.actual_argument(position).and_then(root_variable).as_ref() == Some(root);
+        (0..self.actual_arguments.len()).filter(is_passed)
     }
 
     /// Translates a formula over the callee's entry values into one over the caller's values.
@@ -158,7 +152,11 @@ impl<'c> ArgumentAssociation<'c> {
         let Some(dummy) = self.contract.dummies.get(position) else { return self.unknown_for(node) };
         match self.actual_argument(position) {
             Some(actual) if dummy.rank == 0 && actual.rank() > 0 && root_variable(actual).is_none() => actual.clone(),
-            Some(actual) if dummy.rank == actual.rank() || dummy.rank == 0 => self.as_dummy(actual, dummy),
+            Some(actual) if dummy.rank == actual.rank() || dummy.rank == 0 => match dummy.type_ {
+                // The callee sees a string with the declared length of the dummy argument.
+                Type::Character(Some(_)) => converted(actual.clone(), dummy.type_),
+                _ => actual.clone(),
+            },
             None if dummy.is_optional => {
                 let absent = self.unknown_for(node);
                 self.absent_placeholders.borrow_mut().push(absent.clone());
@@ -173,15 +171,6 @@ impl<'c> ArgumentAssociation<'c> {
     pub(crate) fn mentions_absent_argument(&self, formula: &Formula) -> bool {
         let absent = self.absent_placeholders.borrow();
         !absent.is_empty() && formula.any_node(&mut |node| absent.contains(node))
-    }
-
-    /// Returns an actual argument as the callee sees it: a string is converted to the declared length of the dummy
-    /// argument.
-    fn as_dummy(&self, actual: &Formula, dummy: &CalleeDummy) -> Formula {
-        match dummy.type_ {
-            Type::Character(Some(_)) => converted(actual.clone(), dummy.type_),
-            _ => actual.clone(),
-        }
     }
 
     /// Translates an element or section of a dummy array into the caller's terms.
@@ -199,14 +188,14 @@ impl<'c> ArgumentAssociation<'c> {
             Kind::Value(_) | Kind::Component(..) if self.variables.begins_at_one(actual) => {
                 build::element(actual.clone(), subscripts)
             }
-            Kind::Element(actual_array, sections) => match (sections.as_slice(), subscripts.as_slice()) {
-                ([FormulaSubscript::Section(Some(first), _, None)], [FormulaSubscript::Index(index)]) => {
-                    let shift = build::arithmetic(FormulaOperator::Subtract, first.clone(), build::integer(1));
-                    let index = build::arithmetic(FormulaOperator::Add, index.clone(), shift);
-                    build::element(actual_array.clone(), vec![FormulaSubscript::Index(index)])
-                }
-                _ => unknown_element(),
-            },
+            Kind::Element(actual_array, sections)
+                if let [FormulaSubscript::Section(Some(first), _, None)] = sections.as_slice()
+                    && let [FormulaSubscript::Index(index)] = subscripts.as_slice() =>
+            {
+                let shift = build::arithmetic(FormulaOperator::Subtract, first.clone(), build::integer(1));
+                let index = build::arithmetic(FormulaOperator::Add, index.clone(), shift);
+                build::element(actual_array.clone(), vec![FormulaSubscript::Index(index)])
+            }
             _ => unknown_element(),
         }
     }

@@ -74,11 +74,8 @@ impl CallTransformer<'_> {
         }
         let is_reachable =
             || self.changes.exposed_to_calls.contains(&root) || root.is_shared() && self.callee.may_change(&root);
-        Some(if procedure.may_change_anything && is_reachable() {
-            ValueAfterCall::Unknown
-        } else {
-            ValueAfterCall::Unchanged
-        })
+        let may_change = procedure.may_change_anything && is_reachable();
+        Some(if may_change { ValueAfterCall::Unknown } else { ValueAfterCall::Unchanged })
     }
 
     /// Returns the precondition of a call without a contract. Every variable that the call may change becomes unknown.

@@ -45,15 +45,12 @@ impl Callee<'_> {
     /// Returns, for each argument of the call, whether the call may change it.
     pub(crate) fn changed_arguments(&self) -> Vec<bool> {
         let Some(procedure) = &self.contract else {
-            return (0..self.site.arguments.len())
-                .map(|position| self.changes.may_change_argument(self.site, position))
-                .collect();
+            let positions = 0..self.site.arguments.len();
+            return positions.map(|position| self.changes.may_change_argument(self.site, position)).collect();
         };
         let dummy = |position: Option<usize>| procedure.dummies.get(position?);
-        self.dummy_positions()
-            .into_iter()
-            .map(|position| dummy(position).is_none_or(|dummy| dummy.is_changed))
-            .collect()
+        let positions = self.dummy_positions().into_iter();
+        positions.map(|position| dummy(position).is_none_or(|dummy| dummy.is_changed)).collect()
     }
 
     /// Returns whether, according to whole-program analysis, the call may change a variable that is not an argument.

@@ -45,13 +45,11 @@ impl<'u> UnitChanges<'u> {
         callees: &'u dyn CalleeLookup,
         changed_by_internal: &BTreeSet<SymbolId>,
     ) -> Self {
-        let UnitVariables { tree, resolved, flow, declared_arrays: declared, .. } = *variables;
-        let targets = pointer_targets(variables);
-        let reachable = changed_by_internal
-            .iter()
-            .chain(declared.common_variables(flow.unit))
-            .map(|&symbol| variables.root(symbol));
-        let exposed = targets.iter().cloned().chain(reachable.filter(|root| !root.is_shared())).collect();
+        let UnitVariables { tree, resolved, flow, declared_arrays, .. } = *variables;
+        let pointer_targets = pointer_targets(variables);
+        let reachable = changed_by_internal.iter().chain(declared_arrays.common_variables(flow.unit));
+        let reachable = reachable.map(|&symbol| variables.root(symbol)).filter(|root| !root.is_shared());
+        let exposed_to_calls = pointer_targets.iter().cloned().chain(reachable).collect();
         let mut calls: FxHashMap<StatementId, Vec<Callee<'u>>> = FxHashMap::default();
         for &id in &flow.statements {
             walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
@@ -73,15 +71,7 @@ impl<'u> UnitChanges<'u> {
             symbols.retain(|symbol| !unchanged_arguments.contains(symbol));
             symbols.extend(flow.effects.implicit_in(position..=position).filter_map(ImplicitEffect::variable));
         }
-        UnitChanges {
-            variables,
-            flow,
-            callees,
-            by_position,
-            calls,
-            pointer_targets: targets,
-            exposed_to_calls: exposed,
-        }
+        UnitChanges { variables, flow, callees, by_position, calls, pointer_targets, exposed_to_calls }
     }
 
     /// Returns the variables and arrays that the statement at a position may change.
@@ -111,24 +101,22 @@ impl<'u> UnitChanges<'u> {
     /// as a function reference.
     pub(crate) fn function_references(&self, statement: StatementId) -> impl Iterator<Item = &Callee<'u>> {
         let subroutine = self.subroutine_call(statement);
-        self.calls(statement)
-            .iter()
-            .filter(move |&callee| subroutine.is_none_or(|subroutine| !std::ptr::eq(subroutine, callee)))
+        let calls = self.calls(statement).iter();
+        calls.filter(move |&callee| subroutine.is_none_or(|subroutine| !std::ptr::eq(subroutine, callee)))
     }
 
     /// Returns whether a call changes nothing.
     pub(crate) fn changes_nothing(&self, callee: &Callee<'_>) -> bool {
-        match &callee.contract {
-            Some(procedure) => {
-                !procedure.may_change_anything
-                    && procedure.changed_variables.is_empty()
-                    && procedure.dummies.iter().all(|dummy| !dummy.is_changed)
-            }
+        let Some(contract) = &callee.contract else {
             // The effects of the statement already account for an unknown function.
-            None => {
-                !self.flow.position(callee.site.statement).is_some_and(|position| self.has_impure_call_at(position))
-            }
-        }
+            return !self
+                .flow
+                .position(callee.site.statement)
+                .is_some_and(|position| self.has_impure_call_at(position));
+        };
+        !contract.may_change_anything
+            && contract.changed_variables.is_empty()
+            && contract.dummies.iter().all(|dummy| !dummy.is_changed)
     }
 
     /// Returns whether a statement references functions with side effects.
@@ -167,10 +155,9 @@ impl<'u> UnitChanges<'u> {
         let (mut symbols, mut calls) = (Vec::new(), Vec::new());
         for position in self.flow.control.positions_in(blocks) {
             symbols.extend(self.changed_at(position).iter().copied().chain(self.loop_variable_at(position)));
-            calls.extend(
-                (self.has_impure_call_at(position) || self.has_implicit_call(position))
-                    .then(|| self.flow.statements[position]),
-            );
+            if self.has_impure_call_at(position) || self.has_implicit_call(position) {
+                calls.push(self.flow.statements[position]);
+            }
         }
         symbols.sort_unstable();
         symbols.dedup();

@@ -18,9 +18,8 @@ pub(crate) fn substitute_initial_values(lowering: &ExpressionLowering<'_>, formu
     let Some(&first) = variables.flow.statements.first() else { return formula.clone() };
     let is_local_or_output = |object: &Formula| {
         let symbol = root_variable(object).and_then(|root| variables.symbol_of(&root));
-        symbol
-            .map(|symbol| variables.resolved.symbol(symbol))
-            .is_some_and(|variable| !variable.is_dummy || variable.intent == Some(Intent::Out))
+        let variable = symbol.map(|symbol| variables.resolved.symbol(symbol));
+        variable.is_some_and(|variable| !variable.is_dummy || variable.intent == Some(Intent::Out))
     };
     let mut replace = unknowns.replacer(first);
     substitute_values(&unknowns.forget_allocations(formula, first, &is_local_or_output), &mut |node| {
@@ -49,11 +48,8 @@ fn initial_value(lowering: &ExpressionLowering<'_>, symbol: SymbolId, node: &For
             if variable.is_saved && !is_main || variable.is_allocatable || variable.is_pointer {
                 return None;
             }
-            lowering.initial_values.component_value(
-                resolved,
-                derived_type_of(lowering.variables, object)?,
-                &member.name,
-            )?
+            let type_ = derived_type_of(lowering.variables, object)?;
+            lowering.initial_values.component_value(resolved, type_, &member.name)?
         }
         _ => return None,
     };

@@ -63,20 +63,20 @@ impl<'u> ExpressionLowering<'u> {
         variables: &'u UnitVariables<'u>,
         unknowns: &'u UnknownValues<'u>,
         changes: &'u UnitChanges<'u>,
-        initial: &'u InitialValues<'u>,
+        initial_values: &'u InitialValues<'u>,
     ) -> Self {
         let UnitVariables { tree, resolved, .. } = *variables;
-        let (constants, expressions, selectors) = Default::default();
+        let (constants, expressions, selector_count) = Default::default();
         ExpressionLowering {
             tree,
             resolved,
             variables,
             unknowns,
             changes,
-            initial_values: initial,
+            initial_values,
             constants,
             expressions,
-            selector_count: selectors,
+            selector_count,
         }
     }
 
@@ -98,7 +98,6 @@ impl<'u> ExpressionLowering<'u> {
         Some(ArgumentAssociation::new(self.variables, self.unknowns, callee, callee.contract.as_deref()?, &lower))
     }
 
-    /// Builds the `CallTransformer` that describes the effect of a call on the caller's variables.
     pub(super) fn call_transformer<'c>(&'c self, callee: &'c Callee<'c>) -> CallTransformer<'c> {
         let ExpressionLowering { variables, unknowns, changes, .. } = *self;
         CallTransformer { variables, unknowns, changes, callee, association: self.arguments_of(callee) }
@@ -126,14 +125,11 @@ impl<'u> ExpressionLowering<'u> {
             }
             ExpressionKind::Binary(operations) => self.operations(statement, operations, depth),
             ExpressionKind::ArrayConstructor { values, .. } => {
-                let is_single_value = |value: &Expression| {
+                let is_single_value = |value: &&Expression| {
                     !matches!(value.kind, ExpressionKind::ImpliedDo(_) | ExpressionKind::Repeat(..))
                 };
-                let parts: Vec<Formula> = values
-                    .iter()
-                    .filter(|value| is_single_value(value))
-                    .map(|value| self.expression_at_depth(statement, value, depth))
-                    .collect();
+                let lower = |value| self.expression_at_depth(statement, value, depth);
+                let parts: Vec<Formula> = values.iter().filter(is_single_value).map(lower).collect();
                 let is_complete = parts.len() == values.len() && parts.iter().all(|part| part.rank() == 0);
                 is_complete.then(|| Formula::new(Kind::Array(parts)))
             }
@@ -154,7 +150,7 @@ impl<'u> ExpressionLowering<'u> {
     }
 
     fn operations(&self, statement: StatementId, operations: &Operations, depth: u8) -> Option<Formula> {
-        let mut operands: Vec<Formula> =
+        let operands: Vec<Formula> =
             operations.operands().map(|operand| self.expression_at_depth(statement, operand, depth)).collect();
         let operators: Vec<BinaryOperator> = operations.rest.iter().map(|(operator, _)| *operator).collect();
         // Strings are stored without trailing blanks, which matter here.
@@ -165,18 +161,14 @@ impl<'u> ExpressionLowering<'u> {
         }
         if operators.first() == Some(&BinaryOperator::Power) {
             // Powers associate to the right.
-            let mut power = operands.pop()?;
-            while let Some(base) = operands.pop() {
-                power = build::arithmetic(FormulaOperator::Power, base, power);
-            }
-            return Some(power);
+            return operands
+                .into_iter()
+                .rev()
+                .reduce(|power, base| build::arithmetic(FormulaOperator::Power, base, power));
         }
         let mut rest = operands.into_iter();
-        let mut result = rest.next()?;
-        for (operator, operand) in operators.into_iter().zip(rest) {
-            result = binary(operator, result, operand)?;
-        }
-        Some(result)
+        let first = rest.next()?;
+        operators.into_iter().zip(rest).try_fold(first, |left, (operator, right)| binary(operator, left, right))
     }
 
     pub(crate) fn reference(&self, statement: StatementId, reference: &Reference) -> Option<Formula> {
@@ -266,11 +258,9 @@ impl<'u> ExpressionLowering<'u> {
         if let Some(cached_value) = self.constants.borrow().get(&symbol) {
             return Some(cached_value.clone());
         }
-        let Some((statement, value)) = self
-            .initial_values
-            .variable_value(symbol)
-            .filter(|_| !limits::reached!(MAX_ASSOCIATIONS, depth >= MAX_ASSOCIATIONS))
-        else {
+        let definition = self.initial_values.variable_value(symbol);
+        let definition = definition.filter(|_| !limits::reached!(MAX_ASSOCIATIONS, depth >= MAX_ASSOCIATIONS));
+        let Some((statement, value)) = definition else {
             return Some(self.variables.value(symbol));
         };
         // Its value may inquire about itself: `big = huge(big)`.
@@ -289,7 +279,7 @@ impl<'u> ExpressionLowering<'u> {
     fn apply_subscripts(
         &self,
         statement: StatementId,
-        parent: Formula,
+        mut designator: Formula,
         part: &Part,
         class: Option<PartClass>,
         depth: u8,
@@ -298,11 +288,9 @@ impl<'u> ExpressionLowering<'u> {
             return None;
         }
         let mut lists = part.lists.iter();
-        let mut designator = parent;
         let is_array = matches!(class, Some(PartClass::Array { .. }));
         let has_subscripts = is_array || designator.rank() > 0 && class == Some(PartClass::Constant);
-        if let Some(list) = part.lists.first().filter(|_| has_subscripts) {
-            lists.next();
+        if has_subscripts && let Some(list) = lists.next() {
             designator = build::element(designator, self.subscripts(statement, list, depth)?);
         }
         if let Some(list) = lists.next() {
@@ -331,30 +319,30 @@ impl<'u> ExpressionLowering<'u> {
     fn intrinsic(&self, statement: StatementId, reference: &Reference, depth: u8) -> Option<Formula> {
         let [part] = reference.parts.as_slice() else { return None };
         let [list] = part.lists.as_slice() else { return None };
-        let row = intrinsics::function(self.tree.names.text(part.name.name))?;
+        let intrinsic = intrinsics::function(self.tree.names.text(part.name.name))?;
         if list.items.iter().filter_map(Argument::expression).any(|argument| self.tree.ends_with_blank(argument)) {
             return None;
         }
-        if row.class == IntrinsicClass::TypeInquiry {
-            return self.type_inquiry(statement, row, list, depth);
+        if intrinsic.class == IntrinsicClass::TypeInquiry {
+            return self.type_inquiry(statement, intrinsic, list, depth);
         }
         // `a(:)` is `a` in a formula, but has other bounds.
-        let has_section_argument = || match row.argument("array", list, &self.tree.names).map(|array| &array.kind) {
+        let array = || intrinsic.argument("array", list, &self.tree.names);
+        let has_section_argument = || match array().map(|array| &array.kind) {
             Some(ExpressionKind::Reference(array)) => array.parts.last().is_some_and(|part| !part.lists.is_empty()),
             _ => true,
         };
-        if row.class == IntrinsicClass::Impure
-            || KIND_DEPENDENT_INTRINSICS.contains(&row.name)
-            || matches!(row.name, "lbound" | "ubound") && has_section_argument()
+        if intrinsic.class == IntrinsicClass::Impure
+            || KIND_DEPENDENT_INTRINSICS.contains(&intrinsic.name)
+            || matches!(intrinsic.name, "lbound" | "ubound") && has_section_argument()
         {
             return None;
         }
-        let arguments = self.intrinsic_arguments(statement, row, list, depth)?;
-        let inquired = arguments.first().cloned();
-        match (row.name, arguments.as_slice()) {
+        let arguments = self.intrinsic_arguments(statement, intrinsic, list, depth)?;
+        match (intrinsic.name, arguments.as_slice()) {
             ("size" | "lbound" | "ubound", [array, ..]) => self
-                .declared_extent(row.name, array, arguments.get(1))
-                .or_else(|| Some(build::call(row.name, arguments))),
+                .declared_extent(intrinsic.name, array, arguments.get(1))
+                .or_else(|| Some(build::call(intrinsic.name, arguments))),
             ("float" | "sngl", [operand]) => Some(build::call("real", vec![operand.clone()])),
             ("iabs" | "dabs", [operand]) => Some(build::call("abs", vec![operand.clone()])),
             ("real", [operand, kind]) => match kind.as_integer()? {
@@ -365,24 +353,27 @@ impl<'u> ExpressionLowering<'u> {
             ("min0" | "amin1" | "dmin1", _) => Some(build::call("min", arguments)),
             ("max0" | "amax1" | "dmax1", _) => Some(build::call("max", arguments)),
             ("amod" | "dmod", _) => Some(build::call("mod", arguments)),
-            ("present", _) => Some(build::call("present", vec![inquired?])),
-            _ => Some(build::call(row.name, arguments)),
+            ("present", _) => Some(build::call("present", vec![arguments.first()?.clone()])),
+            _ => Some(build::call(intrinsic.name, arguments)),
         }
     }
 
     /// Evaluates inquiries that depend only on declarations, such as HUGE, TINY and EPSILON of the common kinds, and
     /// the length of a string.
-    fn type_inquiry(&self, statement: StatementId, row: &Intrinsic, list: &ArgumentList, depth: u8) -> Option<Formula> {
+    fn type_inquiry(
+        &self,
+        statement: StatementId,
+        intrinsic: &Intrinsic,
+        list: &ArgumentList,
+        depth: u8,
+    ) -> Option<Formula> {
         let [argument] = list.items.as_slice() else { return None };
         let operand = self.expression_at_depth(statement, argument.expression()?, depth);
-        match (row.name, self.declared_type(statement, argument.expression()?, &operand)?) {
-            ("huge", Type::Integer(kind)) => match kind {
-                1 => Some(build::integer(i8::MAX.into())),
-                2 => Some(build::integer(i16::MAX.into())),
-                4 => Some(build::integer(i32::MAX.into())),
-                8 => Some(build::integer(i64::MAX)),
-                _ => None,
-            },
+        match (intrinsic.name, self.declared_type(statement, argument.expression()?, &operand)?) {
+            ("huge", Type::Integer(1)) => Some(build::integer(i8::MAX.into())),
+            ("huge", Type::Integer(2)) => Some(build::integer(i16::MAX.into())),
+            ("huge", Type::Integer(4)) => Some(build::integer(i32::MAX.into())),
+            ("huge", Type::Integer(8)) => Some(build::integer(i64::MAX)),
             ("huge", Type::Real(4)) => Some(build::real(f64::from(f32::MAX), 4)),
             ("huge", Type::Real(8)) => Some(build::real(f64::MAX, 8)),
             ("tiny", Type::Real(4)) => Some(build::real(f64::from(f32::MIN_POSITIVE), 4)),
@@ -417,14 +408,14 @@ impl<'u> ExpressionLowering<'u> {
     fn intrinsic_arguments(
         &self,
         statement: StatementId,
-        row: &Intrinsic,
+        intrinsic: &Intrinsic,
         list: &ArgumentList,
         depth: u8,
     ) -> Option<Vec<Formula>> {
         let mut slots: Vec<Option<Formula>> = Vec::new();
         for (position, argument) in list.items.iter().enumerate() {
             let dummy_position = match argument.keyword {
-                Some(keyword) => row.position(self.tree.names.text(keyword.name))?,
+                Some(keyword) => intrinsic.position(self.tree.names.text(keyword.name))?,
                 None => position,
             };
             if slots.len() <= dummy_position {
@@ -440,10 +431,7 @@ impl<'u> ExpressionLowering<'u> {
         let Kind::Value(variable) = array.kind() else { return None };
         let symbol = self.variables.symbol_of(&variable.root)?;
         let bounds = &self.resolved.symbol(symbol).shape.as_ref()?.bounds;
-        let bounds_of = |index: usize| -> Option<(i64, Option<i64>)> {
-            let dimension_bounds = bounds.get(index)?;
-            Some((dimension_bounds.lower?, dimension_bounds.upper))
-        };
+        let bounds_of = |index: usize| bounds.get(index).and_then(|bounds| Some((bounds.lower?, bounds.upper)));
         match (name, dimension) {
             ("size", None) => {
                 let extents = (0..bounds.len())
@@ -478,8 +466,7 @@ impl<'u> ExpressionLowering<'u> {
 }
 
 fn binary(operator: BinaryOperator, left: Formula, right: Formula) -> Option<Formula> {
-    let compare =
-        |relation: RelationalOperator, left: Formula, right: Formula| Some(build::compare(relation, left, right));
+    let compare = |relation, left, right| Some(build::compare(relation, left, right));
     match operator {
         BinaryOperator::Power => Some(build::arithmetic(FormulaOperator::Power, left, right)),
         BinaryOperator::Multiply => Some(build::arithmetic(FormulaOperator::Multiply, left, right)),

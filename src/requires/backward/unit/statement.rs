@@ -78,15 +78,9 @@ impl<'u> StatementTransformer<'u> {
     /// Creates the transformers for the unit whose expressions are lowered by `lowering`.
     pub(crate) fn new(lowering: &'u ExpressionLowering<'u>) -> Self {
         let ExpressionLowering { variables, unknowns, changes, .. } = *lowering;
-        let footprints = variables.flow.statements.iter().map(|_| OnceCell::new()).collect();
-        StatementTransformer {
-            variables,
-            unknowns,
-            changes,
-            lowering,
-            may_change_sets: footprints,
-            namelist_reads: RefCell::default(),
-        }
+        let may_change_sets = variables.flow.statements.iter().map(|_| OnceCell::new()).collect();
+        let namelist_reads = RefCell::default();
+        StatementTransformer { variables, unknowns, changes, lowering, may_change_sets, namelist_reads }
     }
 
     /// Classifies a statement, or its action if it is a one-line IF.
@@ -170,9 +164,8 @@ impl<'u> StatementTransformer<'u> {
                 ImplicitEffect::Value(symbol) => self.unknowns.forget(&formula, &self.variables.root(symbol), id),
                 ImplicitEffect::Allocation(symbol) => {
                     let root = self.variables.root(symbol);
-                    let formula = self
-                        .unknowns
-                        .forget_allocations(&formula, id, &|object| root_variable(object).as_ref() == Some(&root));
+                    let is_reallocated = |object: &Formula| root_variable(object).as_ref() == Some(&root);
+                    let formula = self.unknowns.forget_allocations(&formula, id, &is_reallocated);
                     self.unknowns.forget(&formula, &root, id)
                 }
             };
@@ -183,13 +176,12 @@ impl<'u> StatementTransformer<'u> {
     /// Returns the condition that must hold before a statement's function references are evaluated, so that `after`
     /// holds afterwards.
     pub(crate) fn before_functions(&self, after: &Formula, id: StatementId) -> Formula {
-        let mut changing_functions =
+        let mut changing =
             self.changes.function_references(id).filter(|callee| !self.changes.changes_nothing(callee)).peekable();
-        if changing_functions.peek().is_none() || !after.any_node(&mut |node| matches!(node.kind(), Kind::Value(_))) {
+        if changing.peek().is_none() || !after.any_node(&mut |node| matches!(node.kind(), Kind::Value(_))) {
             return after.clone();
         }
-        changing_functions
-            .fold(after.clone(), |after, callee| self.lowering.call_transformer(callee).precondition(&after))
+        changing.fold(after.clone(), |after, callee| self.lowering.call_transformer(callee).precondition(&after))
     }
 
     fn before_assignment(&self, after: &Formula, id: StatementId, target: &Reference, value: &Expression) -> Formula {
@@ -280,8 +272,8 @@ impl<'u> StatementTransformer<'u> {
 
     /// Returns whether [`Self::precondition`] may change a formula. If the result is `false`, it certainly does not.
     pub(crate) fn may_affect(&self, position: FlowPosition, formula: &Formula) -> bool {
-        let MayChangeSet { root_filter: roots, includes_shared: shared } = self.may_change_set(position);
-        formula.may_mention_any(roots) || shared && formula.has_shared_variable()
+        let MayChangeSet { root_filter, includes_shared } = self.may_change_set(position);
+        formula.may_mention_any(root_filter) || includes_shared && formula.has_shared_variable()
     }
 
     /// Returns whether [`Self::precondition`] leaves every formula unchanged.
@@ -298,61 +290,57 @@ impl<'u> StatementTransformer<'u> {
         if self.changes.has_changing_functions(id) {
             return MayChangeSet::ANYTHING;
         }
-        let mut footprint = MayChangeSet::default();
+        let mut set = MayChangeSet::default();
         match self.transformation(id) {
             Transformation::Assignment(target, _) => {
-                footprint.add(self.assigned_root(id, target).as_slice());
+                set.add(self.assigned_root(id, target).as_slice());
                 if self.is_through_pointer(id, target) {
-                    footprint.add(&self.changes.pointer_targets);
+                    set.add(&self.changes.pointer_targets);
                 }
             }
-            Transformation::Call(callee) => footprint = self.call_may_change_set(position, callee),
-            Transformation::NamelistRead(_) => footprint = MayChangeSet::ANYTHING,
+            Transformation::Call(callee) => set = self.call_may_change_set(position, callee),
+            Transformation::NamelistRead(_) => set = MayChangeSet::ANYTHING,
             Transformation::Loop => {}
             Transformation::Allocation(..) | Transformation::Opaque => {
-                footprint.includes_shared = self.changes.has_impure_call_at(position);
-                self.add_symbols(&mut footprint, self.changes.changed_at(position));
+                set.includes_shared = self.changes.has_impure_call_at(position);
+                self.add_symbols(&mut set, self.changes.changed_at(position));
             }
         }
         for effect in self.variables.flow.effects.implicit_in(position..=position) {
-            footprint.includes_shared |= effect == ImplicitEffect::Call;
-            self.add_symbols(&mut footprint, effect.variable().as_slice());
+            set.includes_shared |= effect == ImplicitEffect::Call;
+            self.add_symbols(&mut set, effect.variable().as_slice());
         }
-        if footprint.includes_shared {
-            footprint.add(&self.changes.exposed_to_calls);
+        if set.includes_shared {
+            set.add(&self.changes.exposed_to_calls);
         }
-        footprint
+        set
     }
 
     fn call_may_change_set(&self, position: FlowPosition, callee: &Callee<'_>) -> MayChangeSet {
-        let mut footprint = MayChangeSet::default();
+        let mut set = MayChangeSet::default();
         let Some(binding) = self.lowering.arguments_of(callee) else {
             let object =
                 callee.site.object().and_then(|object| self.variables.first_symbol(callee.site.statement, object));
-            self.add_symbols(&mut footprint, object.as_slice());
-            self.add_symbols(&mut footprint, self.changes.changed_at(position));
-            return MayChangeSet { includes_shared: true, ..footprint };
+            self.add_symbols(&mut set, object.as_slice());
+            self.add_symbols(&mut set, self.changes.changed_at(position));
+            return MayChangeSet { includes_shared: true, ..set };
         };
         let procedure = binding.contract;
         for position in (0..procedure.dummies.len()).filter(|&position| procedure.dummies[position].is_changed) {
-            footprint.add(binding.actual_argument(position).and_then(root_variable).as_slice());
+            set.add(binding.actual_argument(position).and_then(root_variable).as_slice());
         }
         if binding.may_change_targets() {
-            footprint.add(&self.changes.pointer_targets);
+            set.add(&self.changes.pointer_targets);
         }
         for root in &procedure.changed_variables {
-            match root {
-                VariableRoot::Global(_) => footprint.root_filter |= root_bit(root),
-                // It may be a variable of this unit.
-                VariableRoot::Host(..) | VariableRoot::Dummy(_) | VariableRoot::Local(_) => {
-                    return MayChangeSet::ANYTHING;
-                }
-            }
+            // Any other variable may be one of this unit.
+            let VariableRoot::Global(_) = root else { return MayChangeSet::ANYTHING };
+            set.root_filter |= root_bit(root);
         }
-        MayChangeSet { includes_shared: procedure.may_change_anything, ..footprint }
+        MayChangeSet { includes_shared: procedure.may_change_anything, ..set }
     }
 
-    fn add_symbols(&self, footprint: &mut MayChangeSet, symbols: &[SymbolId]) {
-        symbols.iter().for_each(|&symbol| footprint.root_filter |= root_bit(&self.variables.root(symbol)));
+    fn add_symbols(&self, set: &mut MayChangeSet, symbols: &[SymbolId]) {
+        symbols.iter().for_each(|&symbol| set.root_filter |= root_bit(&self.variables.root(symbol)));
     }
 }

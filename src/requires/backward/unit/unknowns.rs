@@ -36,28 +36,27 @@ impl<'t> UnknownValues<'t> {
         self.locations.borrow_mut().entry(statement).or_insert_with(new).clone()
     }
 
-    /// Creates an unknown value. `display_name` is its name in messages.
+    /// Creates an unknown value. `name` is shown in messages.
     pub(crate) fn fresh_value(
         &self,
-        display_name: impl Into<Arc<str>>,
+        name: impl Into<Arc<str>>,
         location: SourceLocation,
         type_: Type,
         rank: u8,
     ) -> Formula {
-        let number = self.count.get() + 1;
-        self.count.set(number);
-        Formula::new(Kind::Unknown(Arc::new(Unknown {
-            id: number,
-            display_name: display_name.into(),
-            location,
-            type_,
-            rank,
-        })))
+        let id = self.count.get() + 1;
+        self.count.set(id);
+        Formula::new(Kind::Unknown(Arc::new(Unknown { id, display_name: name.into(), location, type_, rank })))
     }
 
     /// Creates an unknown logical value that is not shown to the user.
     pub(crate) fn fresh_logical(&self, statement: StatementId) -> Formula {
         self.fresh_value("", self.location_of(statement), Type::Logical, 0)
+    }
+
+    /// Creates an unknown value that is not shown to the user, with the type and rank of a formula.
+    pub(crate) fn fresh_like(&self, formula: &Formula, statement: StatementId) -> Formula {
+        self.fresh_value("", self.location_of(statement), formula.type_(), formula.rank())
     }
 
     /// Creates an unknown value with the text, type and rank of a formula.

@@ -30,7 +30,7 @@ impl<'u> UnitVariables<'u> {
         tree: &'u Tree,
         resolved: &'u Resolved,
         flow: &'u UnitFlow,
-        declared: &'u DeclaredArrays<'u>,
+        declared_arrays: &'u DeclaredArrays<'u>,
     ) -> Self {
         let symbol = |dummy: &DummyArgument| match dummy {
             DummyArgument::Name(name) => {
@@ -40,7 +40,7 @@ impl<'u> UnitVariables<'u> {
         };
         let dummies =
             tree.subprogram(flow.unit).iter().flat_map(|subprogram| &subprogram.dummies).map(symbol).collect();
-        UnitVariables { tree, resolved, flow, declared_arrays: declared, dummies, cache: RefCell::default() }
+        UnitVariables { tree, resolved, flow, declared_arrays, dummies, cache: RefCell::default() }
     }
 
     /// Returns the formula for the current value of a variable.
