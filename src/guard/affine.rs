@@ -173,7 +173,7 @@ impl SymbolicSubscript {
         }
     }
 
-    /// Applies a function to each index, bound and stride of the subscript.
+    /// Applies a function to the index or the bounds of the subscript. The stride stays as it is.
     #[must_use]
     pub fn map(&self, change: &dyn Fn(&TextualSum) -> TextualSum) -> Self {
         match self {
