@@ -120,7 +120,10 @@ impl Allowances {
         let fault = |span, message: String| Finding::new(&UNUSED_ALLOW, Location::from_span(texts, span), message);
         let names = match allowed_rule_names(texts.bytes(comment)) {
             None => return,
-            Some(Err(message)) => return self.malformed_comments.push(fault(comment, message.to_owned())),
+            Some(Err(message)) => {
+                self.malformed_comments.push(fault(comment, message.to_owned()));
+                return;
+            }
             Some(Ok(names)) => names,
         };
         for (offset, word) in names {

@@ -250,6 +250,6 @@ fn growth(old: &SymbolicSubscript, new: &SymbolicSubscript) -> i64 {
 
 /// Returns whether two dimensions have the same extent, judging by the text of their bounds.
 pub(super) fn has_same_extent(old: &SymbolicSubscript, new: &SymbolicSubscript) -> bool {
-    let length = |bounds: &SymbolicSubscript| bounds.upper()?.clone().checked_add_multiple(&bounds.lower(), -1);
-    length(old).is_some_and(|old_length| Some(old_length) == length(new))
+    let distance = |bounds: &SymbolicSubscript| bounds.upper()?.clone().checked_add_multiple(&bounds.lower(), -1);
+    distance(old).is_some_and(|old_distance| Some(old_distance) == distance(new))
 }

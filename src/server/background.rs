@@ -4,6 +4,11 @@
 //! catalogue of namelist groups. The worker thread's findings are published at once. They are published again together
 //! with this thread's findings, because the protocol has one list of diagnostics per document.
 
+use std::collections::{BTreeSet, HashMap};
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
+
 use camfort_diagnostics::baseline::Baseline;
 use camfort_diagnostics::{Finding, paths};
 use camfort_inputs::namelists::Catalogue;
@@ -16,10 +21,6 @@ use camfort_source::SourceTexts;
 use crossbeam_channel::Sender;
 use gen_lsp_types::{Diagnostic, PublishDiagnosticsParams};
 use lsp_server::{Message, Notification};
-use std::collections::{BTreeSet, HashMap};
-use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::path::{Path, PathBuf};
-use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 
 use super::comparison::ProjectComparison;
 use super::diagnostics::{diagnostics, move_to_new_lines};

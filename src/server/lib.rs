@@ -138,8 +138,12 @@ impl Listener<'_> {
     fn listen(&self) -> anyhow::Result<()> {
         for message in &self.connection.receiver {
             match message {
-                Message::Request(request) if self.connection.handle_shutdown(&request)? => return Ok(()),
-                Message::Request(request) => self.request(request),
+                Message::Request(request) => {
+                    if self.connection.handle_shutdown(&request)? {
+                        return Ok(());
+                    }
+                    self.request(request);
+                }
                 Message::Notification(notification) => self.notification(notification),
                 Message::Response(_) => {}
             }

@@ -271,7 +271,8 @@ struct CheckingVisitor {
 
 impl PointVisitor for CheckingVisitor {
     fn statement(&mut self, point: &mut Point<'_, '_>) {
-        let mut obligations = statement::obligations(point);
+        let source = point.unit.obligation_source;
+        let mut obligations = source.obligations(point);
         let accesses = std::mem::take(&mut obligations.accesses);
         if let Some(mut checked) = check_statement(point, obligations, self.report_possible) {
             checked.proviso = if let Verdict::OnlyIf(equality) = &checked.verdict {

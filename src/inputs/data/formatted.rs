@@ -225,6 +225,7 @@ impl FormattedReader {
             FormatAction::Close(open) => self.close_group(*open),
             FormatAction::Edit(edit) => match *edit {
                 EditDescriptor::NextRecord => return self.skip_record(cursor),
+                // The guard loads the record, which the next three arms need.
                 EditDescriptor::Right(_) | EditDescriptor::Left(_) | EditDescriptor::Tab(_)
                     if !self.load_record(cursor) =>
                 {

@@ -167,8 +167,11 @@ impl GroupReader<'_, '_> {
                     break;
                 }
                 Some(b'?') => self.cursor.advance(),
-                Some(_) if !self.read_assignment() => return false,
-                Some(_) => {}
+                Some(_) => {
+                    if !self.read_assignment() {
+                        return false;
+                    }
+                }
             }
         }
         true

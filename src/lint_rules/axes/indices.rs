@@ -194,6 +194,7 @@ impl<'t> IndexReader<'t> {
         self.intern_set(variables)
     }
 
+    /// Returns the range of the innermost enclosing loop.
     pub(super) fn innermost_loop(&self) -> Option<usize> {
         self.loops.last().map(|&(range, _)| range)
     }

@@ -57,7 +57,6 @@ impl<'f, 't> LoopUnit<'f, 't> {
         let (flow, mentions) = (procedure.flow(), procedure.mentions());
         let counted_loops = flow.loops.loops.indices().map(|id| counted_loop(file, flow, id)).collect();
         let early_exits = do_loop_exits(file.tree, &flow.statements, &flow.control, &flow.loops);
-
         let has_internal_procedures = file.tree.units[procedure.id].contains.is_some();
         let (reachable_blocks, subscripts) = (reachable_blocks(flow), OnceCell::new());
         LoopUnit {

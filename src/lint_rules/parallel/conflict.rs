@@ -344,8 +344,8 @@ fn concurrency_condition(
 ) -> Option<Condition> {
     let mut pairs = first.counter_values().zip(second.counter_values());
     let steps = |left: &LoopCounter, right: &LoopCounter| {
-        let (earlier, later) = (first.instance_variable(left.variable), second.instance_variable(right.variable));
-        difference(&variable_term(later), &variable_term(earlier))
+        let (from, to) = (first.instance_variable(left.variable), second.instance_variable(right.variable));
+        difference(&variable_term(to), &variable_term(from))
     };
     match concurrency {
         Concurrency::Any => Some(Condition::True),

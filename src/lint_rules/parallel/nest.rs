@@ -216,6 +216,7 @@ impl<'f, 't> ConstructNest<'f, 't> {
         self.constructs.push(construct);
     }
 
+    /// Returns the loops that start in the given statements.
     pub(super) fn loops_in(&self, statements: Range<StatementId>) -> impl Iterator<Item = AccessLoopId> + use<> {
         let before = |end: StatementId| self.unit.loops.raw.partition_point(|inner| inner.header < end);
         (before(statements.start)..before(statements.end)).map(AccessLoopId::new)

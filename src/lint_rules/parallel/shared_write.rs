@@ -88,6 +88,7 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
         nest.file.accesses.procedures.is_local(nest.unit_id, self.variable()) && !self.variable().is_dummy
     }
 
+    /// Tests whether the variable is real or complex.
     fn is_floating_point(&self) -> bool {
         self.variable().type_.is_some_and(|type_| type_.base.is_character_or_floating() && !type_.is_character())
     }

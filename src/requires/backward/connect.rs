@@ -239,8 +239,12 @@ fn without_redundant_operands(is_conjunction: bool, parts: Vec<Formula>) -> Opti
         return Some(parts);
     }
     let decide = |first: &Formula, second: &Formula| {
-        let (premise, conclusion) = if is_conjunction { (first, second) } else { (second, first) };
-        first.may_be_related(second) && entails((premise, is_conjunction), (conclusion, !is_conjunction))
+        first.may_be_related(second)
+            && if is_conjunction {
+                entails((first, true), (second, false))
+            } else {
+                entails((second, false), (first, true))
+            }
     };
     // `a` and (`not a` or `b`) is `a` and `b`; dually.
     let mut shortened: Option<Vec<Formula>> = None;

@@ -160,6 +160,7 @@ impl<'v> FileConditions<'v> {
         Some(act(&BackwardUnit { tree, resolved, flow, callees, variables, unknowns, changes, lowering, statements }))
     }
 }
+
 impl CalleeLookup for FileConditions<'_> {
     fn callee(&self, statement: StatementId, reference: &Reference) -> Option<Callee<'_>> {
         let site = self.calls.site(statement, reference).filter(|site| site.resolution != CallResolution::Intrinsic)?;

@@ -375,10 +375,12 @@ impl Formula {
         self.0.contents.has_allocation_inquiry
     }
 
+    /// Returns whether the expression uses the code of a character, as `iachar(c)` does.
     pub fn has_character_code(&self) -> bool {
         self.0.contents.has_character_code
     }
 
+    /// Returns whether the expression mentions a variable that other units can access.
     pub fn has_shared_variable(&self) -> bool {
         self.0.contents.has_shared_variable
     }

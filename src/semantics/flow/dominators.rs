@@ -40,7 +40,7 @@ impl Dominators {
         self.interval[block].0
     }
 
-    /// Returns whether `block` dominates `other_block`. A block dominates itself.
+    /// Returns whether `block` dominates `other`. A block dominates itself.
     pub(super) fn dominates(&self, block: BlockId, other: BlockId) -> bool {
         let (first, last) = self.interval[block];
         (first..=last).contains(&self.preorder(other))

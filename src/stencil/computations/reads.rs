@@ -386,6 +386,7 @@ impl ReadCollector<'_, '_> {
         }
         subscripts
     }
+
     /// Returns the source spelling of an index if it is a named constant.
     fn constant_name(&self, index: &Expression) -> Option<Box<str>> {
         let ExpressionKind::Reference(reference) = &index.kind else { return None };

@@ -151,7 +151,6 @@ impl ProgramLengths {
     /// Returns the evidence that `count` is the number of used elements in arrays of size `capacity`, if it suffices.
     pub(super) fn usage(&self, count: usize, capacity: usize) -> Option<&PairUsage> {
         let (keys, is_related) = self.source_pairs(count, capacity)?;
-
         let doubt_count = |usage: &PairUsage| usage.mixing_procedures.len().saturating_sub(1) + usize::from(is_related);
         let threshold = |usage: &PairUsage| MIN_CONSISTENT + CONSISTENT_PER_DOUBT * doubt_count(usage);
         let usages = keys.iter().map(|key| &self.pairs[key]);

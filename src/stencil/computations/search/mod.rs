@@ -14,8 +14,7 @@
 //! different: an edge back to an ancestor at the same distance is as complete as that ancestor will be.
 //!
 //! A scalar result of a CALL is a node like an assignment ([`FlowNode`]), with the reads that the callee makes for it.
-//! If the callee is unknown, all its possible reads and all reads that flow into it are
-//! recorded as undescribable.
+//! If the callee is unknown, all its possible reads and all reads that flow into it are recorded as undescribable.
 //!
 //! Most statements have no history, because their values flow within one iteration and without cycles. Such a statement
 //! is [plain](FlowSearch::is_plain). The path does not matter for it, so its reads are gathered in any order.
