@@ -363,8 +363,8 @@ impl Cooker {
         }
     }
 
-    /// Like `copy_words`, but copies at most `CHUNK_SIZE` bytes. Space is reserved for all of those bytes, although the statement
-    /// may end sooner.
+    /// Like `copy_words`, but copies at most `CHUNK_SIZE` bytes. Space is reserved for all of those bytes, although the
+    /// statement may end sooner.
     fn copy_words_chunk(&mut self, text: &[u8], from: usize, origin: &impl Fn(usize) -> u32) -> usize {
         let begin = self.cooked.len();
         let (mut last, mut last_origin) = match begin > self.statement_start {

@@ -119,7 +119,7 @@ fn chain_of_calls() -> Folder {
 /// Runs `lint`, and returns the names of the files that it summarises again.
 fn summarised(folder: &Folder) -> BTreeSet<String> {
     let log = log(folder);
-    let lines = log.lines().filter_map(|line| line.split_once("ShapesOfFile"));
+    let lines = log.lines().filter_map(|line| line.split_once("FileShapeSummary"));
     lines.filter_map(|(_, path)| Some(path.rsplit('/').next()?.trim_end_matches('"').to_owned())).collect()
 }
 

@@ -219,7 +219,8 @@ fn the_examples_of_the_manual_are_what_the_program_prints() {
     assert!(markdown.contains("| `drag` | `real` | `0.0025` | bottom drag coefficient |  |\n"), "{markdown}");
 }
 
-/// Returns a program that executes the statements `read_statements`, and then requires `n` of the group `g` to be positive.
+/// Returns a program that executes the statements `read_statements`, and then requires `n` of the group `g` to be
+/// positive.
 fn tester(read_statements: &str) -> String {
     format!(
         "program p\nimplicit none\ninteger :: n = 0, k = 0, status\nnamelist /g/ n, k\n{read_statements}\n\

@@ -15,8 +15,8 @@
 //! - *coalesce*, *join*: merge schemes that differ in one dimension. *Split* is the inverse, for intervals that are not
 //!   printable.
 //!
-//! [`infer_regions`] turns the reads of one array into an [`InferredRegions`]. [`UnionNormalForm::find_uncovered`] tests inclusion, for
-//! checking specifications.
+//! [`infer_regions`] turns the reads of one array into an [`InferredRegions`]. [`UnionNormalForm::find_uncovered`]
+//! tests inclusion, for checking specifications.
 
 mod budget;
 mod cells;

@@ -283,8 +283,8 @@ impl Condition {
     }
 }
 
-/// Flattens and sorts the parts of a conjunction (`is_conjunction`) or disjunction. Returns `Break` with the constant result if
-/// one part determines it.
+/// Flattens and sorts the parts of a conjunction (`is_conjunction`) or disjunction. Returns `Break` with the constant
+/// result if one part determines it.
 fn flatten_parts(
     is_conjunction: bool,
     parts: impl IntoIterator<Item = Condition>,

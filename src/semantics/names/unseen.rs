@@ -32,7 +32,7 @@ pub(super) struct PlaceholderTypes {
 }
 
 impl PlaceholderTypes {
-    /// Creates an empty table whose ids start at `first`.
+    /// Creates an empty table whose ids start at `first_id`.
     pub(super) fn starting_at(first_id: u32) -> Self {
         PlaceholderTypes { first_id, ..PlaceholderTypes::default() }
     }

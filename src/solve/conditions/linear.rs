@@ -219,7 +219,8 @@ impl Problem {
         Some(variable)
     }
 
-    /// Adds the constraints that relate the variable `result` to the operands of the non-linear operation `application`.
+    /// Adds the constraints that relate the variable `result` to the operands of the non-linear operation
+    /// `application`.
     fn define_operation(&mut self, result: Variable, application: &Application) -> Option<()> {
         let operands = application.operands.iter().map(|operand| self.row(operand)).collect::<Option<Vec<Row>>>()?;
         let result = Row::atom(result);

@@ -1,9 +1,9 @@
 //! Macro expansion.
 //!
 //! A macro is not expanded inside its own expansion. The expanded text is rescanned with that macro and the enclosing
-//! macros hidden. A name that is encountered while hidden gets a [`NO_EXPAND_MARKER`] mark and is never expanded afterwards.
-//! [`MAX_EXPANSION_BYTES`] limits the size of one expansion, a budget in the macro table (its *fuel*) limits the total for a
-//! file, and [`MAX_DEPTH`] limits nesting.
+//! macros hidden. A name that is encountered while hidden gets a [`NO_EXPAND_MARKER`] mark and is never expanded
+//! afterwards. [`MAX_EXPANSION_BYTES`] limits the size of one expansion, a budget in the macro table (its *fuel*)
+//! limits the total for a file, and [`MAX_DEPTH`] limits nesting.
 
 use std::rc::Rc;
 

@@ -51,8 +51,8 @@ pub struct Tree {
 }
 
 impl Tree {
-    /// Returns the source text of a part of a statement on one line, with single blanks. Continuation marks are dropped,
-    /// unless the statement uses a macro.
+    /// Returns the source text of a part of a statement on one line, with single blanks. Continuation marks are
+    /// dropped, unless the statement uses a macro.
     pub fn excerpt(&self, id: StatementId, span: Span) -> String {
         let source = &self.source;
         let joined = source.statements.get(id.index()).and_then(|statement| source.statement_part(statement, span));

@@ -103,8 +103,8 @@ pub(crate) fn type_spec_ahead(text: &[u8]) -> bool {
     first_at_top_level(text, stop).is_some_and(|offset| text[offset..].starts_with(b"::"))
 }
 
-/// Returns the first offset outside all parentheses at which `predicate` accepts the remaining text. The end of the text is
-/// not tested.
+/// Returns the first offset outside all parentheses at which `predicate` accepts the remaining text. The end of the
+/// text is not tested.
 fn first_at_top_level(text: &[u8], predicate: impl Fn(&[u8]) -> bool) -> Option<usize> {
     let mut offset = 0;
     let mut depth = 0usize;

@@ -61,8 +61,8 @@ impl Idioms {
         name
     }
 
-    /// Adds a scalar that carries a read into the next iteration. `read_with_offset` returns the reference for an offset of the
-    /// loop variable.
+    /// Adds a scalar that carries a read into the next iteration. `read_with_offset` returns the reference for an
+    /// offset of the loop variable.
     pub fn carry(&mut self, read_with_offset: impl Fn(usize, i64) -> String) -> Option<String> {
         let (variable, step) = self.carried_by?;
         if self.carriers == 3 {
