@@ -95,6 +95,7 @@ impl ExpressionType {
 
     /// Returns the type of `self operator right`, or `None` if that is not an intrinsic operation (table 10.2). The
     /// type of a part of a chain, such as `i / j` in `i / j * x`, tells whether its division truncates.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "the operators are distinguished by their classes")]
     pub fn after_operation(self, operator: BinaryOperator, right: Self) -> Option<Self> {
         let both_are = |category| self.category == category && right.category == category;
         let are_numeric = self.category.is_numeric() && right.category.is_numeric();
