@@ -277,7 +277,8 @@ def fitted_table(examples, model_count, row_count):
 def parse_table(text):
     """Returns the points of each row in the text of weights.rs."""
     table = {}
-    for points, row in re.findall(r"^    \((-?\d+), &\[(.*)\]\),$", text, re.M):
+    # rustfmt spreads a long row over several lines.
+    for points, row in re.findall(r"\(\s*(-?\d+),\s*&\[([^]]*)\]", text):
         tests = re.findall(r"(\w+)\((\w+), (\d+)\)", row)
         table[tuple((CLUES.index(clue), int(limit), test == "Below") for test, clue, limit in tests)] = int(points)
     return table

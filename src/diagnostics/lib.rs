@@ -18,8 +18,8 @@
 //!   SARIF, `allow` comments and `docs/reference/rules.md` all use the registry that is built from the list of
 //!   analyses.
 //! - *Files are written atomically.* Output goes to a temporary file, which is then renamed. A signal removes
-//!   unfinished files (`edit/temporary.rs`, the only global state). Messages on standard error contain no control
-//!   characters.
+//!   unfinished files (`edit/temporary.rs`, the only global state that threads share). Messages on standard error
+//!   contain no control characters.
 
 pub mod baseline;
 mod comparison;

@@ -2,7 +2,7 @@
 //!
 //! This is the lowest crate, and the only one that deals with lines, columns and source forms. It uses no other crate
 //! of the workspace, and knows nothing about the grammar of statements. It also holds the [`limits`] macros and the
-//! record of [`dependencies`], which all crates use.
+//! record of [`dependencies`], which the crates above it use.
 //!
 //! Entry point: [`prescan()`]; result: [`Prescanned`]. `camfort-rs debug statements FILE` shows it.
 //!

@@ -4,7 +4,8 @@
 //! shape, the EXTERNAL and INTRINSIC names, and the USE statements. It also records whether names may come from an
 //! INCLUDE or a missing module. In a scope that it sees completely, a name without a shape is not an array.
 //!
-//! `.ci/run` fetches LAPACK and CDFTOOLS. `CAMFORT_ARRAYS=FOLDER` tests the files in another folder.
+//! The tests on LAPACK and CDFTOOLS need the feature `long-tests`, and `.ci/run` fetches both packages.
+//! `CAMFORT_ARRAYS=FOLDER` tests the files in another folder.
 
 #![allow(clippy::print_stderr, reason = "the figures are a result of their own")]
 

@@ -4,7 +4,8 @@
 //! without spans. A part that the parser drops would be missing from both trees. The two texts must therefore also
 //! contain the same letters, except in operators and keywords with two spellings.
 //!
-//! `.ci/run` fetches LAPACK. `CAMFORT_ROUND_TRIP=FOLDER` tests the files in another folder.
+//! The test on LAPACK needs the feature `long-tests`, and `.ci/run` fetches that package.
+//! `CAMFORT_ROUND_TRIP=FOLDER` tests the files in another folder.
 
 #![allow(clippy::print_stderr, reason = "the figures are a result of their own")]
 

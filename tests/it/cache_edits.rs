@@ -148,7 +148,8 @@ fn analysed(project: &EditedProject) -> Vec<usize> {
     lines.iter().filter_map(|line| pattern.captures(line)?[1].parse().ok()).collect()
 }
 
-/// Set `CAMFORT_SEED` and `CAMFORT_EDITS` for a longer search.
+/// Set `CAMFORT_SEED` and `CAMFORT_EDITS` for a longer search. Without the feature `long-tests`, only every tenth case
+/// is edited.
 #[test]
 fn random_edits_never_leave_a_stale_result() {
     let topics =

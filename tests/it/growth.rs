@@ -1,5 +1,6 @@
 //! Inputs on which an analysis once took far more than linear time. Each input is so large that the old behaviour would
-//! exceed the limits of `run_limited`, and the answer at its far end is checked.
+//! exceed the limits of `run_limited`, and the answer at its far end is checked. These tests need the feature
+//! `long-tests`.
 
 use crate::common::{Folder, Ran};
 

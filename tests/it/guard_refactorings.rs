@@ -5,7 +5,8 @@
 //! After a complete refactoring, `guard` must find nothing. If some uses are skipped, or one is changed wrongly, it
 //! must find exactly those. The refactoring shares only the parser and name resolution with `guard`.
 //!
-//! `CAMFORT_REFACTORINGS=all cargo test --test it guard_refactorings` runs twenty times as many.
+//! Without the feature `long-tests`, only every tenth program is refactored. `CAMFORT_REFACTORINGS=all` runs twenty
+//! times as many refactorings of each program.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;

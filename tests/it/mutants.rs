@@ -8,6 +8,8 @@
 //! - `CAMFORT_EVERY=N` tries every N-th slip of each kind.
 //! - `CAMFORT_KINDS=A,B` tries only these kinds.
 //! - `CAMFORT_SHOW=1` prints the missed slips.
+//!
+//! Without the feature `long-tests`, only every tenth file is read, also in `DIR`.
 #![allow(clippy::print_stdout, reason = "the table is a result of its own")]
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -2,7 +2,7 @@
 //!
 //! A reported conflict must exist for every value of the unknown offset, in the two iterations that the finding names.
 //! Without the offset and with bounds that the analysis can see, every conflict must be reported.
-//! `CAMFORT_KERNELS=50000 cargo test --test it parallel_oracle` runs more than the usual sample.
+//! `CAMFORT_KERNELS=50000 cargo test --profile long-tests --test it parallel_oracle` runs more than the usual sample.
 
 use std::collections::HashSet;
 use std::path::Path;

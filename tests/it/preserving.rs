@@ -3,6 +3,8 @@
 //!
 //! By default, a sample of the edits in `corpus/examples` is tried. `CAMFORT_EDITS=DIR` uses the files below a
 //! directory, as one project. `CAMFORT_EVERY=N` tries every N-th edit of each kind.
+//!
+//! Without the feature `long-tests`, only every tenth file is read, also in `DIR`.
 #![allow(clippy::print_stdout, reason = "the counts are a result of their own")]
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -3,7 +3,7 @@
 //! Entry point: [`expression`]; result: one [`Expression`]. `climb` implements operator precedence with an explicit
 //! stack of pending operators. A sum of any length therefore needs no recursion, and the operators of one level form
 //! one flat node. Only parentheses and prefix operators recurse, and
-//! [`Context::nested`](super::lexical::ParseContext::nested) limits both.
+//! [`ParseContext::nested`](super::lexical::ParseContext::nested) limits both.
 
 use smallvec::SmallVec;
 
