@@ -1,7 +1,7 @@
 //! Checks that inferred specifications still hold after edits that preserve a program's meaning. Prints the number of
 //! edits of each kind.
 //!
-//! By default, a sample of the edits in `corpus/examples` is tried. `CAMFORT_EDITS=DIR` uses the files below a
+//! By default, a sample of the edits in `corpus/examples` is tried. `CAMFORT_PRESERVING=DIR` uses the files below a
 //! directory, as one project. `CAMFORT_EVERY=N` tries every N-th edit of each kind.
 //!
 //! Without the feature `long-tests`, only every tenth file is read, also in `DIR`.
@@ -363,7 +363,7 @@ fn try_file(
 
 #[test]
 fn edits_that_change_no_meaning_raise_no_error() {
-    let folder = std::env::var_os("CAMFORT_EDITS").map_or_else(|| root().join("corpus/examples"), PathBuf::from);
+    let folder = std::env::var_os("CAMFORT_PRESERVING").map_or_else(|| root().join("corpus/examples"), PathBuf::from);
     let sampling_interval = std::env::var("CAMFORT_EVERY").ok().and_then(|text| text.parse().ok()).unwrap_or(5);
     let files = round_inputs(fortran_files(&folder));
     let project = Project::load(&files, SourceOptions::default());
